@@ -11,6 +11,7 @@ import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceAdded;
@@ -22,6 +23,7 @@ import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +67,7 @@ final class AdoptionProgress {
     static Optional<Reaction> react(ClusterState state, Observations seen, Instant now) {
         return switch (step(state, seen, now)) {
             case Step.NotNeeded _ -> Optional.empty();
-            case Step.Wait _ -> Optional.of(Reaction.none());
+            case Step.Wait _ -> Optional.of(new Reaction(List.of(), Collections.emptySortedSet()));
             case Step.Persist(var events) -> Optional.of(new Reaction(events, new TreeSet<>()));
         };
     }
@@ -103,7 +105,7 @@ final class AdoptionProgress {
             case Step.Persist _ -> notReady(state, "its journal is being brought up to date");
             case Step.Wait(var reason) -> notReady(state, reason);
             case Step.NotNeeded _ ->
-                ClusterReactions.bootstrapOf(context)
+                bootstrapOf(context)
                         .filter(started ->
                                 progress.found.report(started.leader()).isPresent())
                         .filter(started -> consent.candidate()
@@ -261,5 +263,17 @@ final class AdoptionProgress {
 
     private static Step persist(ClusterEvent event) {
         return new Step.Persist(List.of(event));
+    }
+
+    /** Empty if no instance is declared primary. */
+    static Optional<BootstrapStarted> bootstrapOf(DecisionContext context) {
+        return context.state().instances().values().stream()
+                .filter(instance -> instance.spec().role() == DeclaredRole.PRIMARY)
+                .findFirst()
+                .map(primary -> new BootstrapStarted(
+                        context.ids().next(),
+                        context.seen().nextAfter(context.state().epoch()),
+                        primary.id(),
+                        context.now()));
     }
 }

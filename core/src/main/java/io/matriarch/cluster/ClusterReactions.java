@@ -7,7 +7,6 @@ import io.matriarch.failover.Assessment;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;
-import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedInputs;
 import io.matriarch.failover.Timings;
@@ -15,12 +14,7 @@ import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
-import io.matriarch.protocol.cluster.Lifecycle;
-import io.matriarch.protocol.cluster.MajorUpgrade;
-import io.matriarch.protocol.cluster.Membership;
-import io.matriarch.protocol.cluster.PasswordRotation;
 import io.matriarch.protocol.cluster.Suspicion;
-import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -34,7 +28,6 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.site.SiteSwitch;
-import io.matriarch.protocol.spec.DeclaredRole;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -86,7 +79,7 @@ public final class ClusterReactions {
         var reaction = MajorUpgradeProgress.react(state, seen, now, ids)
                 .or(() -> ofSite(state, seen, now, ids, SiteProgress::events))
                 .orElseGet(this::besideSiteSwitch);
-        return reaction.events().isEmpty() && !isCalm(state)
+        return reaction.events().isEmpty() && !ClusterCondition.isCalm(state)
                 ? new Reaction(IntegrityProgress.ofJobs(state, seen, now), reaction.needs())
                 : reaction;
     }
@@ -117,42 +110,6 @@ public final class ClusterReactions {
                         && SiteSwitch.in(state, SiteSwitch.Phase.CATCHING_UP).isPresent()
                 ? new Reaction(reaction.events(), new TreeSet<>(List.of(Assessment.Need.FRESH_REPORTS)))
                 : reaction;
-    }
-
-    /** Whether nothing is under way: it has a leader, and nothing is waited for or held against it. */
-    static boolean isCalm(ClusterState state) {
-        return state.lifecycle() == Lifecycle.MANAGED
-                && !state.isOutdated()
-                && !MajorUpgrade.isOffline(state)
-                && state.siteSwitch().isEmpty()
-                && state.leader().isPresent()
-                && state.change().isEmpty()
-                && state.suspicion().isEmpty();
-    }
-
-    /** Whether nothing is under way, and by the last word of each instance it is as it should be. */
-    static boolean isAllWell(ClusterState state, Observations seen) {
-        if (!isCalm(state)
-                || state.rollout().isPresent()
-                || state.rotation().flatMap(PasswordRotation::running).isPresent()) {
-            return false;
-        }
-        for (var instance : state.instances().values()) {
-            var well = state.isLedBy(instance.id())
-                    ? isWellLed(state, seen.node(instance.id()))
-                    : instance.membership() == Membership.JOINED && Streaming.isInPlace(state, seen, instance);
-            if (!well || instance.task().isPresent()) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean isWellLed(ClusterState state, NodeView leader) {
-        return leader.word()
-                .filter(report ->
-                        LeaderCondition.leads(state, report) && report.ailment().isEmpty())
-                .isPresent();
     }
 
     private Reaction react() {
@@ -197,22 +154,10 @@ public final class ClusterReactions {
             return new Reaction(List.of(), new TreeSet<>(List.of(Assessment.Need.LEADER_KEY)));
         }
         return new FoundCluster(state, seen, now).silent().isEmpty()
-                ? bootstrapOf(new DecisionContext(state, seen, now, ids))
+                ? AdoptionProgress.bootstrapOf(new DecisionContext(state, seen, now, ids))
                         .map(Reaction::of)
                         .orElseGet(Reaction::none)
                 : Reaction.none();
-    }
-
-    /** Empty if no instance is declared primary. */
-    static Optional<BootstrapStarted> bootstrapOf(DecisionContext context) {
-        return context.state().instances().values().stream()
-                .filter(instance -> instance.spec().role() == DeclaredRole.PRIMARY)
-                .findFirst()
-                .map(primary -> new BootstrapStarted(
-                        context.ids().next(),
-                        context.seen().nextAfter(context.state().epoch()),
-                        primary.id(),
-                        context.now()));
     }
 
     private Reaction withLeader(Leadership leader) {

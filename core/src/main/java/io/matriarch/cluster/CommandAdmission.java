@@ -55,7 +55,7 @@ final class CommandAdmission {
                 return new Decision.Refused(refusal.get());
             }
         }
-        var decision = answer.map(CommandAdmission::accepted).orElseGet(admitted);
+        var decision = answer.map(Endings::accepted).orElseGet(admitted);
         return decision instanceof Decision.Accepted(var operation, var events)
                 ? new Decision.Accepted(
                         operation,
@@ -84,9 +84,5 @@ final class CommandAdmission {
             case NOT_READY ->
                 Optional.of(new Refusal.NotReady(context.state().name(), operation.whyNotReady(requested)));
         };
-    }
-
-    static Decision accepted(Ending ending) {
-        return new Decision.Accepted(ending.continuesAs(), ending.events());
     }
 }

@@ -22,8 +22,8 @@ record CommitWait(DecisionContext context, Leadership leader) implements Operati
         var state = context.state();
         var waits = state.isQuorum()
                 && !state.standbys().isEmpty()
-                && ClusterReactions.isCalm(state)
-                && !HandoverProgress.suspendsFailover(state)
+                && ClusterCondition.isCalm(state)
+                && !ClusterCondition.suspendsFailover(state)
                 && context.primaryServes();
         return state
                 .leader()

@@ -101,7 +101,7 @@ public final class DeciderNeed {
         if (own.membership() != Membership.JOINED) {
             return because("it streams and has not joined", upstream.isPresent());
         }
-        var isDelayed = Streaming.delay(state, own).isPresent()
+        var isDelayed = StandbyCondition.delay(state, own).isPresent()
                 && report.postgres().state() == PostgresReport.ServerState.RUNNING;
         // The leader of a standby cluster makes no heartbeat writes.
         var isSilent = !state.isStandby()

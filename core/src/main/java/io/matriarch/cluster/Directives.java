@@ -83,7 +83,7 @@ final class Directives {
 
     private static Optional<ToAgent.Perform> deletion(
             ClusterState state, InstanceId id, NodeView node, OperationId operation) {
-        return node.isAttached() && TaskProgress.isAtRest(node)
+        return node.isAttached() && LostHosts.isAtRest(node)
                 ? perform(state, id, operation, ToAgent.Work.DELETE_DATA)
                 : Optional.empty();
     }

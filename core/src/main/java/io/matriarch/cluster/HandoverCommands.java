@@ -55,12 +55,8 @@ public final class HandoverCommands {
                 ? new Decision.Accepted(Optional.empty(), List.of())
                 : Pausing.pause(state, new ClusterCommand.Pause(Optional.of(true)), now);
         return pause instanceof Decision.Accepted(var _, var events)
-                ? started(events, ids.next(), kindOf(command), HandoverStep.SUSPEND, now)
+                ? started(events, ids.next(), HandoverOperation.kindOf(command), HandoverStep.SUSPEND, now)
                 : pause;
-    }
-
-    static HandoverKind kindOf(ClusterCommand.Release command) {
-        return command.toPatroni() ? HandoverKind.TO_PATRONI : HandoverKind.TO_REPLICATION;
     }
 
     private static Decision started(

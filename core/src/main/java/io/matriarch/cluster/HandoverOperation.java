@@ -32,6 +32,10 @@ record HandoverOperation(DecisionContext context, Handover handover) implements 
     private static final Set<HandoverStep> RESUMABLE = Set.of(
             HandoverStep.MOVE_STANDBY, HandoverStep.MANAGE_PRIMARY, HandoverStep.DROP_SLOTS, HandoverStep.SUSPEND);
 
+    /** The steps of an adoption before any Patroni is stopped. */
+    static final Set<HandoverStep> UNDOABLE =
+            Set.of(HandoverStep.INSTALL, HandoverStep.PAUSE_PATRONI, HandoverStep.VERIFY, HandoverStep.PREPARE);
+
     static Stream<HandoverOperation> in(DecisionContext context) {
         return context.state().handover().stream().map(handover -> new HandoverOperation(context, handover));
     }
@@ -53,7 +57,7 @@ record HandoverOperation(DecisionContext context, Handover handover) implements 
 
     @Override
     public Admission.Stage stage() {
-        return HandoverProgress.suspendsFailover(context.state())
+        return ClusterCondition.suspendsFailover(context.state())
                 ? Admission.Stage.HANDOVER
                 : Admission.Stage.ADOPTION_CLEANUP;
     }
@@ -90,7 +94,7 @@ record HandoverOperation(DecisionContext context, Handover handover) implements 
         if (step == HandoverStep.SUSPEND) {
             return resume();
         }
-        if (HandoverProgress.UNDOABLE.contains(step)) {
+        if (UNDOABLE.contains(step)) {
             var undo = new HandoverProgressed(
                     id(), HandoverStep.UNDO, Optional.empty(), Optional.of(Ending.BY_OPERATOR), context.now());
             return Optional.of(Ending.through(id(), List.of(undo), Ending.NOTHING));
@@ -106,9 +110,8 @@ record HandoverOperation(DecisionContext context, Handover handover) implements 
     /** An operator may know of a lost primary first, and then asks for a promotion. A release would prevent that. */
     @Override
     public Optional<Ending> endedBy(ClusterCommand.Abort command) {
-        var wouldRelease = handover.kind().adopts()
-                && stage() == Admission.Stage.HANDOVER
-                && !HandoverProgress.UNDOABLE.contains(handover.step());
+        var wouldRelease =
+                handover.kind().adopts() && stage() == Admission.Stage.HANDOVER && !UNDOABLE.contains(handover.step());
         return command.force() && wouldRelease ? force() : Operation.super.endedBy(command);
     }
 
@@ -145,12 +148,12 @@ record HandoverOperation(DecisionContext context, Handover handover) implements 
             return Optional.empty();
         }
         var operation = context.ids().next();
-        var first = HandoverProgress.UNDOABLE.contains(handover.step()) ? HandoverStep.UNDO : HandoverStep.STOP_AGENTS;
+        var first = UNDOABLE.contains(handover.step()) ? HandoverStep.UNDO : HandoverStep.STOP_AGENTS;
         return Optional.of(Ending.through(
                 operation,
                 List.of(
                         ended("superseded by a release"),
-                        new HandoverStarted(operation, HandoverCommands.kindOf(release), first, context.now())),
+                        new HandoverStarted(operation, kindOf(release), first, context.now())),
                 "nothing; the cluster is released" + (release.toPatroni() ? " to Patroni" : "")));
     }
 
@@ -178,5 +181,9 @@ record HandoverOperation(DecisionContext context, Handover handover) implements 
 
     private ClusterEvent ended(String why) {
         return new HandoverEnded(id(), handover.kind(), Optional.of(why), context.now());
+    }
+
+    static HandoverKind kindOf(ClusterCommand.Release command) {
+        return command.toPatroni() ? HandoverKind.TO_PATRONI : HandoverKind.TO_REPLICATION;
     }
 }

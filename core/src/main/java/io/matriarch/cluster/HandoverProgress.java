@@ -27,7 +27,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -40,10 +39,6 @@ public final class HandoverProgress {
 
     /** A wait is recorded after this time, and another reason for it no sooner than that again. */
     static final Duration QUIET = Duration.ofSeconds(20);
-
-    /** The steps of an adoption before any Patroni is stopped. */
-    static final Set<HandoverStep> UNDOABLE =
-            Set.of(HandoverStep.INSTALL, HandoverStep.PAUSE_PATRONI, HandoverStep.VERIFY, HandoverStep.PREPARE);
 
     /** What the cluster actor does next. */
     public sealed interface Next {
@@ -86,19 +81,13 @@ public final class HandoverProgress {
         this.now = now;
     }
 
-    /** Whether a handover takes the place of every other reaction. */
-    static boolean suspendsFailover(ClusterState state) {
-        return state.handover()
-                .filter(handover -> handover.step() != HandoverStep.DROP_SLOTS
-                        || state.handsOff().isPresent())
-                .isPresent();
-    }
-
     public Next next() {
         return switch (handover.step()) {
             case INSTALL, PAUSE_PATRONI, PREPARE, UNDO -> new Next.Perform();
             case DROP_SLOTS ->
-                suspendsFailover(state) || hasRecovered() ? new Next.Perform() : new Next.Persist(List.of());
+                ClusterCondition.suspendsFailover(state) || hasRecovered()
+                        ? new Next.Perform()
+                        : new Next.Persist(List.of());
             case STOP_AGENTS, RESTORE_PATRONI, START_PATRONI, RESUME_PATRONI -> new Next.Perform();
             // The new epoch has to be above the one in etcd.
             case VERIFY ->
@@ -120,7 +109,7 @@ public final class HandoverProgress {
             case Outcome.Found found ->
                 Stream.concat(Stream.of(adopted(found)), advance().stream()).toList();
             case Outcome.Failed(var why)
-            when UNDOABLE.contains(handover.step()) ->
+            when HandoverOperation.UNDOABLE.contains(handover.step()) ->
                 List.of(progressed(HandoverStep.UNDO, Optional.empty(), Optional.of(why)));
             case Outcome.Failed(var why) -> handover.problem().isEmpty() ? problem(why) : waiting(why);
             case Outcome.Lost lost -> without(lost);
@@ -147,7 +136,7 @@ public final class HandoverProgress {
 
     /** A standby needs its former slot until it streams from its new one. */
     private boolean hasRecovered() {
-        return ClusterReactions.isCalm(state)
+        return ClusterCondition.isCalm(state)
                 && (state.isStandby()
                         ? whyNotPrimary(primary()).isEmpty()
                         : context().primaryServes())
@@ -223,7 +212,7 @@ public final class HandoverProgress {
                         handover.step() == HandoverStep.UNDO && handover.kind().adopts());
         var isManaged = handover.kind().adopts() && handover.step() != HandoverStep.UNDO;
         var ended = new HandoverEnded(handover.operation(), handover.kind(), failure, now);
-        return !suspendsFailover(state)
+        return !ClusterCondition.suspendsFailover(state)
                 ? List.of(ended)
                 : List.of(
                         ended,

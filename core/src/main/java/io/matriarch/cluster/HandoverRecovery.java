@@ -85,7 +85,7 @@ record HandoverRecovery(DecisionContext context, Handover handover) {
     private Optional<String> whyNotReleased() {
         var lost = context.members(context::isLost);
         if (!lost.isEmpty()) {
-            return Optional.of("the agent of %s is unreachable".formatted(UpgradeMove.names(lost)));
+            return Optional.of("the agent of %s is unreachable".formatted(MemberNames.names(lost)));
         }
         if (isPrimaryStopped()) {
             return Optional.of("PostgreSQL has stopped on " + primary());
@@ -250,7 +250,7 @@ record HandoverRecovery(DecisionContext context, Handover handover) {
     private boolean hasPrimaryAgent() {
         var state = context.state();
         return handover.kind().adopts()
-                && HandoverProgress.suspendsFailover(state)
+                && ClusterCondition.suspendsFailover(state)
                 && state.leader().isPresent()
                 && Handover.supervises(state, primary());
     }

@@ -71,18 +71,6 @@ final class InstanceRows {
                 row.installedVersion());
     }
 
-    /** The repositories of backups, by the instance that has seen them. */
-    static SortedMap<InstanceId, ArchiveReport> archives(ClusterState state, Observations seen) {
-        var archives = new TreeMap<InstanceId, ArchiveReport>();
-        state.instances()
-                .keySet()
-                .forEach(id -> seen.node(id)
-                        .report()
-                        .flatMap(AgentReport::archive)
-                        .ifPresent(archive -> archives.put(id, archive)));
-        return archives;
-    }
-
     /** What each server that runs makes of the declared parameters. */
     static SortedMap<InstanceId, ParameterReport> parameters(ClusterState state, Observations seen) {
         var parameters = new TreeMap<InstanceId, ParameterReport>();
@@ -188,7 +176,7 @@ final class InstanceRows {
                 .filter(_ -> state.isLedBy(instance.id()))
                 .map("upstream %s"::formatted)
                 .ifPresent(words::add);
-        Streaming.delay(state, instance)
+        StandbyCondition.delay(state, instance)
                 .map(late -> "delayed replica: replays WAL after %s".formatted(InstanceTags.words(late)))
                 .ifPresent(words::add);
         return String.join(", ", words);
@@ -225,10 +213,10 @@ final class InstanceRows {
                         .isPresent()) {
             return "starting";
         }
-        if (Streaming.isInArchiveRecovery(state, seen, instance)) {
+        if (StandbyCondition.isInArchiveRecovery(state, seen, instance)) {
             return "in archive recovery";
         }
-        if (Streaming.isCatchingUpLate(state, seen, instance)) {
+        if (StandbyCondition.isCatchingUpLate(state, seen, instance)) {
             return "delayed";
         }
         return node.postgres()

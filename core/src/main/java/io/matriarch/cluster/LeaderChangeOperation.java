@@ -8,9 +8,6 @@ import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.FailoverAbandoned;
-import io.matriarch.protocol.event.RevocationAbandoned;
-import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
 import java.util.List;
@@ -94,7 +91,8 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
     @Override
     public Optional<Ending> abort() {
         return change instanceof LeadershipChange.Switchover switchover && switchover.isBeingPrepared()
-                ? abandoned(Ending.BY_OPERATOR).map(event -> Ending.atOnce(Ending.NOTHING, event))
+                ? Endings.abandoned(change, Ending.BY_OPERATOR, context.now())
+                        .map(event -> Ending.atOnce(Ending.NOTHING, event))
                 : Optional.empty();
     }
 
@@ -105,7 +103,7 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
             return Optional.of(
                     RemovalOperation.keepingData(context, "the cluster's registration; its files stay on the hosts"));
         }
-        return abandoned(Ending.BY_OPERATOR)
+        return Endings.abandoned(change, Ending.BY_OPERATOR, context.now())
                 .filter(_ -> abort().isEmpty() && context.seen().recordedEpoch().isBefore(change.epoch()))
                 .map(event -> withoutPrimary(event)
                         .orElseGet(() -> Ending.atOnce(
@@ -126,19 +124,5 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
                 .findFirst()
                 .flatMap(PendingFailover::force)
                 .map(ending -> ending.after(List.of(abandoned)));
-    }
-
-    /** The event that ends it early; a bootstrap has none. */
-    Optional<ClusterEvent> abandoned(String why) {
-        var now = context.now();
-        return switch (change) {
-            case LeadershipChange.Failover c ->
-                Optional.of(new FailoverAbandoned(c.operation(), c.epoch(), c.to(), why, now));
-            case LeadershipChange.Revocation c ->
-                Optional.of(new RevocationAbandoned(c.operation(), c.epoch(), why, now));
-            case LeadershipChange.Switchover c ->
-                Optional.of(new SwitchoverAbandoned(c.operation(), c.epoch(), why, now));
-            case LeadershipChange.Bootstrap _ -> Optional.empty();
-        };
     }
 }

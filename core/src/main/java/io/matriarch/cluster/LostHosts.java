@@ -6,6 +6,7 @@ import io.matriarch.failover.CandidateRanking;
 import io.matriarch.failover.Contact;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
+import io.matriarch.failover.NodeView;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -18,6 +19,8 @@ import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.upgrade.UpgradeStep;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,6 +28,9 @@ import java.util.Optional;
 final class LostHosts {
 
     static final String ONE_COPY = "; commits then have one copy, and nothing fails over, until a standby streams";
+
+    /** After this the failover policy takes over from a primary that has not started. */
+    static final Duration UPGRADE_START_TIMEOUT = Duration.ofSeconds(60);
 
     private LostHosts() {}
 
@@ -42,7 +48,7 @@ final class LostHosts {
     }
 
     private static String unreachable(DecisionContext context) {
-        return UpgradeMove.names(context.members(id -> !context.seen().node(id).isAttached()));
+        return MemberNames.names(context.members(id -> !context.seen().node(id).isAttached()));
     }
 
     /** The members that stream, or will without a command. */
@@ -50,13 +56,13 @@ final class LostHosts {
         var upgrade = context.state().majorUpgrade();
         return context.members(id -> !context.isLost(id)
                 && upgrade.filter(running -> running.holds(id)
-                                && (UpgradeRollback.isUntouched(running, id) || hangsInShutdown(context, running, id)))
+                                && (isUntouched(running, id) || hangsInShutdown(context, running, id)))
                         .isEmpty());
     }
 
     private static boolean hangsInShutdown(DecisionContext context, MajorUpgrade upgrade, InstanceId id) {
-        return context.hasLasted(upgrade.since(), OfflineUpgrade.START_TIMEOUT)
-                && !TaskProgress.isAtRest(context.seen().node(id));
+        return context.hasLasted(upgrade.since(), UPGRADE_START_TIMEOUT)
+                && !isAtRest(context.seen().node(id));
     }
 
     /** The synchronous set of {@code primary}; empty in async mode, and if none of {@code members} may acknowledge. */
@@ -166,5 +172,19 @@ final class LostHosts {
                         && upgrade.primary()
                                 .filter(primary -> primary.instance().equals(id))
                                 .isPresent());
+    }
+
+    /** PostgreSQL is stopped and the leader key given back. */
+    static boolean isAtRest(NodeView node) {
+        return node.report()
+                .map(AgentReport::postgres)
+                .filter(server -> server.isStopped())
+                .filter(server -> node.report().get().heldEpoch().isEmpty())
+                .isPresent();
+    }
+
+    /** Whether that member's last step has left the data directory of the old version in place. */
+    static boolean isUntouched(MajorUpgrade upgrade, InstanceId id) {
+        return upgrade.hasDone(id, UpgradeStep.VERIFY) || upgrade.hasDone(id, UpgradeStep.UNDO);
     }
 }

@@ -67,11 +67,11 @@ final class MajorUpgradeDecider {
             } else if (instance.task().isPresent()) {
                 reasons.add("a %s of %s is in progress"
                         .formatted(instance.task().get().kind().word(), instance.id()));
-            } else if (!state.isLedBy(instance.id()) && !Streaming.isInPlace(state, seen, instance)) {
+            } else if (!state.isLedBy(instance.id()) && !StandbyCondition.isInPlace(state, seen, instance)) {
                 reasons.add(instance.id() + " does not stream");
             }
         }
-        if (reasons.isEmpty() && !ClusterReactions.isAllWell(state, seen)) {
+        if (reasons.isEmpty() && !ClusterCondition.isAllWell(state, seen)) {
             reasons.add("its primary is unhealthy, or another operation is in progress");
         }
         return reasons;
@@ -187,11 +187,7 @@ final class MajorUpgradeDecider {
     private Decision confirm(MajorUpgrade upgrade) {
         var context = new DecisionContext(state, seen, now, ids);
         var fallback =
-                upgrade
-                        .plan()
-                        .fallback()
-                        .filter(id -> upgrade.holds(id) && UpgradeRollback.isUntouched(upgrade, id))
-                        .stream()
+                upgrade.plan().fallback().filter(id -> upgrade.holds(id) && LostHosts.isUntouched(upgrade, id)).stream()
                         .toList();
         var isEarly = upgrade.phase() != UpgradePhase.UNCONFIRMED;
         if (isEarly
@@ -213,7 +209,7 @@ final class MajorUpgradeDecider {
 
     private Decision rollBack(MajorUpgrade upgrade) {
         var rollback = new UpgradeRollback(new DecisionContext(state, seen, now, ids), upgrade);
-        return rollback.obstacle().map(this::notReady).orElseGet(() -> CommandAdmission.accepted(rollback.start()));
+        return rollback.obstacle().map(this::notReady).orElseGet(() -> Endings.accepted(rollback.start()));
     }
 
     private Decision notReady(String why) {

@@ -112,7 +112,7 @@ final class MajorUpgradeProgress {
                     ? refuse(
                             "the agent of %s has not answered within %s s: it is unreachable, or of a release without major upgrades"
                                     .formatted(
-                                            UpgradeMove.names(upgrade.orders().keySet()), CHECK_TIMEOUT.toSeconds()))
+                                            MemberNames.names(upgrade.orders().keySet()), CHECK_TIMEOUT.toSeconds()))
                     : List.of();
         }
         var failures = upgrade.results().entrySet().stream()
@@ -220,7 +220,7 @@ final class MajorUpgradeProgress {
 
     private boolean ownsNoRepository() {
         return state.leader()
-                .map(leader -> InstanceRows.archives(state, seen).get(leader.instance()))
+                .map(leader -> ClusterCondition.archives(state, seen).get(leader.instance()))
                 .filter(archive ->
                         archive.unarchived().isPresent() && archive.trouble().isPresent())
                 .isPresent();
@@ -263,7 +263,7 @@ final class MajorUpgradeProgress {
                         plan.to(),
                         upgrade.failure().map(why -> ", but " + why).orElse(""));
         var succeeded = upgrade.failure().isEmpty();
-        var fallback = plan.fallback().filter(id -> upgrade.holds(id) && UpgradeRollback.isUntouched(upgrade, id));
+        var fallback = plan.fallback().filter(id -> upgrade.holds(id) && LostHosts.isUntouched(upgrade, id));
         if (fallback.isEmpty() && plan.fallback().flatMap(state::instance).isPresent() && succeeded) {
             return List.of(move(UpgradePhase.CONFIRMING).at(now, "waiting for the former fallback to stream"));
         }
@@ -340,8 +340,7 @@ final class MajorUpgradeProgress {
                     UpgradeStep.SET_ASIDE,
                     "%s will be cloned, because it may have run PostgreSQL %s".formatted(id, plan.to()));
         }
-        if ((isUpgraded && UpgradeRollback.isUntouched(upgrade, id))
-                || last.failure().isPresent()) {
+        if ((isUpgraded && LostHosts.isUntouched(upgrade, id)) || last.failure().isPresent()) {
             return Optional.empty();
         }
         var move = move(upgrade.phase()).release(List.of(id));

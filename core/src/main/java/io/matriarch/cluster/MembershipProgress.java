@@ -39,7 +39,7 @@ final class MembershipProgress {
     private static Optional<ClusterEvent> event(
             ClusterState state, Observations seen, Timings timings, InstanceState instance, Instant now) {
         var node = seen.node(instance.id());
-        var fromArchive = Streaming.isInArchiveRecovery(state, seen, instance);
+        var fromArchive = StandbyCondition.isInArchiveRecovery(state, seen, instance);
         if (fromArchive || Streaming.isConfirmed(state, seen, instance.id())) {
             return instance.membership() == Membership.JOINED
                     ? Optional.empty()
@@ -54,7 +54,7 @@ final class MembershipProgress {
                             now));
         }
         return instance.membership() == Membership.JOINED
-                        && !Streaming.isCatchingUpLate(state, seen, instance)
+                        && !StandbyCondition.isCatchingUpLate(state, seen, instance)
                         && isOutOfTouch(state, seen, node, timings, now)
                 ? Optional.of(new InstanceLost(instance.id(), describe(node), now))
                 : Optional.empty();

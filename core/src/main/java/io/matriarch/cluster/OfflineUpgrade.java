@@ -43,9 +43,6 @@ final class OfflineUpgrade {
     /** How long clients wait for a standby to be linked; one that is slower rejoins later. */
     static final Duration LINK_TIMEOUT = Duration.ofSeconds(60);
 
-    /** After this the failover policy takes over from a primary that has not started. */
-    static final Duration START_TIMEOUT = Duration.ofSeconds(60);
-
     /** Ends the recorded reason of an abort where other standbys have shown that the primary's files are the right ones. */
     private static final String CLONING = " will be cloned, upgrade again after that";
 
@@ -235,7 +232,7 @@ final class OfflineUpgrade {
 
     private boolean mayFollowNewVersion(InstanceId id) {
         return !upgrade.orders().containsKey(id)
-                && !UpgradeRollback.isUntouched(upgrade, id)
+                && !LostHosts.isUntouched(upgrade, id)
                 && !hasResult(
                         id,
                         result -> result.step().needsStoppedServer()
@@ -273,7 +270,7 @@ final class OfflineUpgrade {
     /** Releases the instances that are {@code ready}, once the leader accepts writes or is left to the failover policy. */
     private Optional<UpgradeMove> whenStarted(UpgradePhase next, int version, Predicate<InstanceId> ready) {
         var timeline = startedOn();
-        if (timeline.isEmpty() && !isGone(leader().instance()) && !hasLasted(START_TIMEOUT)) {
+        if (timeline.isEmpty() && !isGone(leader().instance()) && !hasLasted(LostHosts.UPGRADE_START_TIMEOUT)) {
             return Optional.empty();
         }
         var move = move(next).release(upgrade.held().stream().filter(ready).toList());
@@ -310,7 +307,7 @@ final class OfflineUpgrade {
                 ? hasMatchingCandidate()
                 : !matching.isEmpty()
                         && state.standbys().count(matching) >= state.standbys().acknowledgements();
-        var names = UpgradeMove.names(differing);
+        var names = MemberNames.names(differing);
         return areEnough
                 ? abort(why + "; " + names + CLONING, differing)
                 : abort(
@@ -333,7 +330,7 @@ final class OfflineUpgrade {
                                 + (differing.isEmpty()
                                         ? ""
                                         : ". If %s is lost, %s takes over only after `matriarch upgrade %s --rollback`"
-                                                .formatted(primary, UpgradeMove.names(differing), state.name()))));
+                                                .formatted(primary, MemberNames.names(differing), state.name()))));
     }
 
     /**
@@ -369,12 +366,12 @@ final class OfflineUpgrade {
                 && upgrade.result(id, UpgradeStep.UNDO)
                         .flatMap(StepResult::failure)
                         .isPresent());
-        return failed.isEmpty() || !hasLasted(START_TIMEOUT)
+        return failed.isEmpty() || !hasLasted(LostHosts.UPGRADE_START_TIMEOUT)
                 ? List.of()
                 : List.of(move(UpgradePhase.ABORTING)
                         .inNextEpoch(seen)
                         .order(failed, UpgradeStep.UNDO)
-                        .at(now, "repeating the undo on " + UpgradeMove.names(failed)));
+                        .at(now, "repeating the undo on " + MemberNames.names(failed)));
     }
 
     /** Ends an abort in which no member that answers is known to have all commits on the old version. */
@@ -390,7 +387,7 @@ final class OfflineUpgrade {
                                 upgrade.operation(),
                                 events,
                                 "whatever differs between the files of %s and those of %s"
-                                        .formatted(primary, UpgradeMove.names(differing())))));
+                                        .formatted(primary, MemberNames.names(differing())))));
     }
 
     private Optional<Ending> onUpgradedPrimary() {
@@ -445,7 +442,7 @@ final class OfflineUpgrade {
                 .filter(differing -> upgrade.phase() == UpgradePhase.ABORTING && isPrimaryOut && !differing.isEmpty())
                 .map(differing -> List.of(move(UpgradePhase.ABORTING)
                         .order(differing, UpgradeStep.UNDO)
-                        .at(now, "an operator allows the promotion of " + UpgradeMove.names(differing))));
+                        .at(now, "an operator allows the promotion of " + MemberNames.names(differing))));
     }
 
     /** The standbys whose data were found to differ from the primary's. */
@@ -463,7 +460,7 @@ final class OfflineUpgrade {
     private boolean cannotTakeOver(InstanceId id) {
         return !state.instance(id).orElseThrow().spec().mayLead()
                 || hasResult(id, result -> result.failure().isPresent())
-                || hasLasted(START_TIMEOUT)
+                || hasLasted(LostHosts.UPGRADE_START_TIMEOUT)
                 || stopped(id)
                         .flatMap(PostgresReport::position)
                         .filter(position -> !isAtEnd(position))

@@ -22,7 +22,7 @@ record OutdatedJournalOperation(DecisionContext context, String obstacle) implem
 
     /** An adoption takes an epoch above etcd's by itself. */
     static Stream<OutdatedJournalOperation> in(DecisionContext context) {
-        return HandoverProgress.suspendsFailover(context.state())
+        return ClusterCondition.suspendsFailover(context.state())
                 ? Stream.empty()
                 : AdoptionProgress.obstacle(context.state(), context.seen(), context.now()).stream()
                         .map(why -> new OutdatedJournalOperation(context, why));

@@ -19,15 +19,9 @@ final class Pausing {
             return new Decision.Refused(
                     new Refusal.NothingToDo("cluster %s is already paused".formatted(state.name())));
         }
-        return handsOff.flatMap(_ -> withoutLeader(state))
+        return handsOff.flatMap(_ -> ClusterCondition.withoutLeader(state))
                 .<Decision>map(Decision.Refused::new)
                 .orElseGet(() -> new Decision.Accepted(Optional.empty(), List.of(new ClusterPaused(now, handsOff))));
-    }
-
-    static Optional<Refusal> withoutLeader(ClusterState state) {
-        return state.leader().isEmpty()
-                ? Optional.of(new Refusal.NotReady(state.name(), "it has no leader yet"))
-                : Optional.empty();
     }
 
     static Decision guarded(ClusterState state, ClusterCommand command, Decision decision) {

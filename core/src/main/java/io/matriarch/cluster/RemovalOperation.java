@@ -58,7 +58,7 @@ record RemovalOperation(DecisionContext context, Removal removal) implements Ope
         return new Progress(
                 removal.deleteData() ? "deleting" : "stopping",
                 removal.startedAt(),
-                waitsFor + (unreachable.isEmpty() ? "" : "; unreachable: " + UpgradeMove.names(unreachable)),
+                waitsFor + (unreachable.isEmpty() ? "" : "; unreachable: " + MemberNames.names(unreachable)),
                 removal.startedAt().plus(EXPECTED),
                 Progress.OVERDUE);
     }

@@ -43,7 +43,7 @@ final class RestartPlanner {
     /** Accepted without events if no instance needs a restart. */
     static Decision start(ClusterState state, RestartScope scope, Observations seen, Instant now, IdGenerator ids) {
         var planner = new RestartPlanner(state, seen, scope);
-        var refusal = Pausing.withoutLeader(state).or(planner::notReady);
+        var refusal = ClusterCondition.withoutLeader(state).or(planner::notReady);
         if (refusal.isPresent()) {
             return new Decision.Refused(refusal.get());
         }
@@ -91,7 +91,7 @@ final class RestartPlanner {
             return Optional.of("the primary %s is unhealthy".formatted(id));
         }
         if (!state.isLedBy(id)
-                && !(instance.membership() == Membership.JOINED && Streaming.isInPlace(state, seen, instance))) {
+                && !(instance.membership() == Membership.JOINED && StandbyCondition.isInPlace(state, seen, instance))) {
             return Optional.of("%s is not streaming".formatted(id));
         }
         return parameters(id)

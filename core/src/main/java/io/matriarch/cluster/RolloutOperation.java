@@ -63,7 +63,7 @@ record RolloutOperation(DecisionContext context, Rollout rollout) implements Ope
         return new Progress(
                 last.isPresent() ? "restarting" : "reloading",
                 rollout.lastStepAt(),
-                waitsFor + (unreachable.isEmpty() ? "" : "; unreachable: " + UpgradeMove.names(unreachable)),
+                waitsFor + (unreachable.isEmpty() ? "" : "; unreachable: " + MemberNames.names(unreachable)),
                 context.deadline(rollout.lastStepAt(), RolloutProgress.PATIENCE),
                 "it is aborted");
     }

@@ -170,7 +170,7 @@ final class RolloutProgress {
     private boolean isBack(InstanceState instance) {
         return instance.task().isEmpty()
                 && parameters(instance.id()).isPresent()
-                && (state.isLedBy(instance.id()) || Streaming.isInPlace(state, seen, instance));
+                && (state.isLedBy(instance.id()) || StandbyCondition.isInPlace(state, seen, instance));
     }
 
     private String describe(InstanceId id) {
@@ -202,7 +202,7 @@ final class RolloutProgress {
     /** So that somebody could take over, and so that in quorum mode writes do not wait; the only standby has to go all the same. */
     private boolean isEnoughWithout(InstanceId id) {
         var others = instances()
-                .filter(other -> Streaming.delay(state, other).isEmpty()
+                .filter(other -> StandbyCondition.delay(state, other).isEmpty()
                         && !other.spec().patroni().nostream())
                 .map(InstanceState::id)
                 .filter(other -> !other.equals(id) && !state.isLedBy(other))

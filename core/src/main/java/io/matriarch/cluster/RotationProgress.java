@@ -68,7 +68,7 @@ final class RotationProgress {
                     "it is a standby cluster of %s, whose passwords it has"
                             .formatted(state.upstream().orElseThrow())));
         }
-        var writable = ClusterReactions.isCalm(state)
+        var writable = ClusterCondition.isCalm(state)
                 && state.leader()
                         .flatMap(leader -> seen.node(leader.instance()).word())
                         .filter(AgentReport::servesWrites)

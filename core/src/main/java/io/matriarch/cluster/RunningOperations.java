@@ -84,7 +84,9 @@ public final class RunningOperations {
                         .map(task -> new InstanceTaskFailed(task.operation(), member.id(), why, context.now()))
                         .stream());
         return Stream.concat(
-                        LeaderChangeOperation.in(context).flatMap(change -> change.abandoned(why).stream()), restores)
+                        LeaderChangeOperation.in(context)
+                                .flatMap(change -> Endings.abandoned(change.change(), why, context.now()).stream()),
+                        restores)
                 .toList();
     }
 
@@ -173,7 +175,7 @@ public final class RunningOperations {
         }
         var operation = meant.getFirst();
         return ending(context, operation, () -> operation.endedBy(abort))
-                .map(CommandAdmission::accepted)
+                .map(Endings::accepted)
                 .orElseGet(
                         () -> new Decision.Refused(new Refusal.NotReady(cluster, whyNotAborted(context, operation))));
     }

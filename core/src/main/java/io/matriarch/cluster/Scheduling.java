@@ -149,7 +149,7 @@ final class Scheduling {
         return CommandAdmission.whenDue(DecisionContext.preview(state, seen, now))
                 .or(() -> state.instances().values().stream()
                         .filter(instance -> !state.isLedBy(instance.id()) && instance.membership() == Membership.JOINED)
-                        .filter(instance -> !Streaming.isInPlace(state, seen, instance))
+                        .filter(instance -> !StandbyCondition.isInPlace(state, seen, instance))
                         .findFirst()
                         .map(instance ->
                                 new Refusal.NotReady(state.name(), "%s is not streaming".formatted(instance.id()))));

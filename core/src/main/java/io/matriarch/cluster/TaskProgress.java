@@ -3,7 +3,6 @@ package io.matriarch.cluster;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
-import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.InstanceTask;
@@ -97,15 +96,6 @@ final class TaskProgress {
 
     /** A node that cannot be reached is let go as it is: its data is not touched, its slot goes with its membership. */
     static boolean isLetGo(NodeView node) {
-        return !node.isAttached() || isAtRest(node);
-    }
-
-    /** PostgreSQL is stopped and the leader key given back. */
-    static boolean isAtRest(NodeView node) {
-        return node.report()
-                .map(AgentReport::postgres)
-                .filter(server -> server.isStopped())
-                .filter(server -> node.report().get().heldEpoch().isEmpty())
-                .isPresent();
+        return !node.isAttached() || LostHosts.isAtRest(node);
     }
 }

@@ -19,7 +19,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** Builds the next {@link MajorUpgradeAdvanced}; what is not changed stays as the state has it. */
 final class UpgradeMove {
@@ -108,9 +107,5 @@ final class UpgradeMove {
     MajorUpgradeAdvanced at(Instant now, String summary) {
         return new MajorUpgradeAdvanced(
                 operation, phase, epoch, held, orders, summary, endOfWal, failure, primary, now);
-    }
-
-    static String names(Collection<InstanceId> instances) {
-        return instances.stream().map(InstanceId::value).collect(Collectors.joining(", "));
     }
 }

@@ -71,12 +71,12 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
     @Override
     public String whyNotReady(Requested requested) {
         if (upgrade.phase() == UpgradePhase.CLOSING) {
-            return "the cleanup of the last major upgrade has not finished on " + UpgradeMove.names(unfinished());
+            return "the cleanup of the last major upgrade has not finished on " + MemberNames.names(unfinished());
         }
         return requested == Requested.UPGRADE
                 ? "confirm %s or roll it back first".formatted(title())
                 : "the major upgrade keeps %s stopped; confirm it or roll it back first"
-                        .formatted(UpgradeMove.names(upgrade.held()));
+                        .formatted(MemberNames.names(upgrade.held()));
     }
 
     @Override
@@ -99,13 +99,13 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
             case STARTING, RESTARTING ->
                 ending(
                         leader + " to start as primary",
-                        OfflineUpgrade.START_TIMEOUT,
+                        LostHosts.UPGRADE_START_TIMEOUT,
                         "another primary is chosen, if that loses no commit");
             case ABORTING ->
-                lasting(orders("a member that has all WAL of the old version"), OfflineUpgrade.START_TIMEOUT);
+                lasting(orders("a member that has all WAL of the old version"), LostHosts.UPGRADE_START_TIMEOUT);
             case ROLLING_BACK ->
                 ending(
-                        UpgradeMove.names(context.members(
+                        MemberNames.names(context.members(
                                         id -> offline().stopped(id).isEmpty())) + " to stop",
                         rollback().fencingTime(),
                         "the fallback is promoted, if the primary is fenced");
@@ -116,7 +116,7 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
             case CLOSING ->
                 upgrade.awaitsFirstClone()
                         ? lasting("a member to be cloned from " + leader, EXPECTED_ONLINE)
-                        : lasting(UpgradeMove.names(unfinished()) + " to clean up", EXPECTED_OFFLINE);
+                        : lasting(MemberNames.names(unfinished()) + " to clean up", EXPECTED_OFFLINE);
         };
     }
 
@@ -205,7 +205,7 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
     }
 
     private Optional<Ending> endingCleanup(String loses) {
-        var left = "the upgrade's directories stay on " + UpgradeMove.names(unfinished());
+        var left = "the upgrade's directories stay on " + MemberNames.names(unfinished());
         return Optional.of(Ending.atOnce(
                         loses + "; " + left,
                         move(UpgradePhase.CLOSING)
@@ -222,7 +222,7 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
                         || !upgrade.orders().containsKey(id)
                         || context.hasLasted(upgrade.since(), EXPECTED_OFFLINE))
                 && state.instance(id).flatMap(InstanceState::task).isEmpty());
-        if (stuck.isEmpty() || !ClusterReactions.isCalm(state) || !context.primaryServes()) {
+        if (stuck.isEmpty() || !ClusterCondition.isCalm(state) || !context.primaryServes()) {
             return Optional.empty();
         }
         var events = stuck.stream()
@@ -233,7 +233,7 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
                 Optional.empty(),
                 events,
                 "no commit; these members are removed, and their data stay on their hosts: "
-                        + UpgradeMove.names(stuck)));
+                        + MemberNames.names(stuck)));
     }
 
     @Override

@@ -60,11 +60,6 @@ final class UpgradeRollback {
         return !upgrade.operation().equals(upgrade.id());
     }
 
-    /** Whether that member's last step has left the data directory of the old version in place. */
-    static boolean isUntouched(MajorUpgrade upgrade, InstanceId id) {
-        return upgrade.hasDone(id, UpgradeStep.VERIFY) || upgrade.hasDone(id, UpgradeStep.UNDO);
-    }
-
     /** Why it cannot start. A fallback that is being linked has never run the new version, so that can still be undone. */
     Optional<String> obstacle() {
         var fallback = plan.fallback()
@@ -80,7 +75,7 @@ final class UpgradeRollback {
         }
         var isIntact = seen.node(fallback())
                 .word()
-                .filter(report -> !isUntouched(upgrade, fallback())
+                .filter(report -> !LostHosts.isUntouched(upgrade, fallback())
                         || report.postgres().system().equals(Optional.of(upgrade.oldSystem())))
                 .isPresent();
         return isIntact
@@ -100,7 +95,7 @@ final class UpgradeRollback {
                 .as(operation)
                 .inNextEpoch(seen)
                 .onlyOrdersOfHeld()
-                .order(isUntouched(upgrade, fallback()) ? List.of() : List.of(fallback()), UpgradeStep.UNDO)
+                .order(LostHosts.isUntouched(upgrade, fallback()) ? List.of() : List.of(fallback()), UpgradeStep.UNDO)
                 .hold(state.instances().keySet())
                 .at(
                         now,
@@ -115,7 +110,7 @@ final class UpgradeRollback {
         return state
                 .change()
                 .or(() -> state.leader().flatMap(Leadership::unfinished))
-                .flatMap(change -> new LeaderChangeOperation(context, change).abandoned(why))
+                .flatMap(change -> Endings.abandoned(change, why, context.now()))
                 .stream()
                 .toList();
     }
@@ -159,7 +154,7 @@ final class UpgradeRollback {
     /** A server that hangs in its shutdown has no lease either once the leader key is free. */
     private boolean isNotAwaited(InstanceId id) {
         return context.isLost(id)
-                || (context.hasLasted(upgrade.since(), OfflineUpgrade.START_TIMEOUT)
+                || (context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT)
                         && seen.node(id)
                                 .postgres()
                                 .filter(PostgresReport::isWritable)
@@ -171,7 +166,7 @@ final class UpgradeRollback {
     }
 
     private boolean isFallbackReady() {
-        return offline.stopped(fallback()).isPresent() && isUntouched(upgrade, fallback());
+        return offline.stopped(fallback()).isPresent() && LostHosts.isUntouched(upgrade, fallback());
     }
 
     private UpgradeMove promotion() {
@@ -214,7 +209,7 @@ final class UpgradeRollback {
             return context.members(context::isLost).equals(List.of(fallback())) ? eventsOf(force()) : List.of();
         }
         var why =
-                "the data of PostgreSQL %s could not be put back on %s".formatted(plan.to(), UpgradeMove.names(failed));
+                "the data of PostgreSQL %s could not be put back on %s".formatted(plan.to(), MemberNames.names(failed));
         return newestUpgraded().isPresent()
                 ? List.of()
                 : List.of(
@@ -237,7 +232,7 @@ final class UpgradeRollback {
     }
 
     private boolean hasFailedToStart() {
-        return isFallbackUnusable() || context.hasLasted(upgrade.since(), OfflineUpgrade.START_TIMEOUT);
+        return isFallbackUnusable() || context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT);
     }
 
     private boolean isFallbackUnusable() {
@@ -284,7 +279,7 @@ final class UpgradeRollback {
     Optional<List<ClusterEvent>> withoutLostPrimary() {
         if (seen.key() instanceof LeaderKey.Unknown) {
             return Optional.of(List.<ClusterEvent>of())
-                    .filter(_ -> !context.hasLasted(upgrade.since(), OfflineUpgrade.START_TIMEOUT));
+                    .filter(_ -> !context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT));
         }
         return seen.standbysOf(seen.recordedEpoch())
                 .filter(stored -> seen.recordedEpoch().isBefore(state.epoch()) && hasLastSet(stored.record()))
@@ -340,7 +335,7 @@ final class UpgradeRollback {
             return Optional.of(Ending.through(
                             upgrade.operation(),
                             offline.withStandbys(start, set),
-                            loss() + "; PostgreSQL has not stopped on " + UpgradeMove.names(running())
+                            loss() + "; PostgreSQL has not stopped on " + MemberNames.names(running())
                                     + LostHosts.warning(context, set)))
                     .filter(_ -> isKeyFree
                             && isFallbackReady()
@@ -348,7 +343,7 @@ final class UpgradeRollback {
                             && running().stream().allMatch(this::isNotAwaited));
         }
         return newestUpgraded()
-                .filter(_ -> !isAnyRestoring() || context.hasLasted(upgrade.since(), OfflineUpgrade.START_TIMEOUT))
+                .filter(_ -> !isAnyRestoring() || context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT))
                 .filter(_ -> hasFailedToStart()
                         && (isKeyFree || (seen.recordedEpoch().equals(state.epoch()) && !context.isLost(fallback()))))
                 .map(id -> {

@@ -272,7 +272,7 @@ final class MajorUpgradeProgressTest {
         var scene = agents.runUntil(() -> agents.phase().equals(Optional.of(UpgradePhase.RESTARTING))).scene;
 
         scene.paused()
-                .after(OfflineUpgrade.START_TIMEOUT)
+                .after(LostHosts.UPGRADE_START_TIMEOUT)
                 .stopped(2, "0/3000000")
                 .react();
 

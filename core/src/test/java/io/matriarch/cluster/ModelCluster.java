@@ -208,7 +208,7 @@ public final class ModelCluster {
 
     private List<ClusterEvent> decide() {
         var events = state.handover().map(this::handOver).orElse(List.of());
-        return !events.isEmpty() || HandoverProgress.suspendsFailover(state)
+        return !events.isEmpty() || ClusterCondition.suspendsFailover(state)
                 ? events
                 : ClusterReactions.react(state, seen, now, this::nextId).events();
     }

@@ -221,7 +221,7 @@ final class OperationWalkTest {
     private static boolean isDocumentedWait(ModelCluster cluster) {
         var state = cluster.state();
         var phases = phases(cluster);
-        if (HandoverProgress.suspendsFailover(state)) {
+        if (ClusterCondition.suspendsFailover(state)) {
             return !state.handover().orElseThrow().kind().adopts() || !cluster.wasLeaderKeyEverTaken();
         }
         var setIsChanging = phases.contains("pending-failover suspected")

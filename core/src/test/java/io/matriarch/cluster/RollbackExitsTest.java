@@ -57,7 +57,7 @@ final class RollbackExitsTest {
     @Test
     void aPrimaryThatHangsInItsShutdownIsNamedAndNotCountedOn() {
         var scene = new UpgradingAgents(true).ask(TO_18).run().ask(new UpgradeRequest.Rollback()).scene;
-        scene.after(OfflineUpgrade.START_TIMEOUT)
+        scene.after(LostHosts.UPGRADE_START_TIMEOUT)
                 .ending(1)
                 .stopped(2, "0/3000000")
                 .stopped(3, "0/3000000")

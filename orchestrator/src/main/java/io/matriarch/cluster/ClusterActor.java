@@ -343,7 +343,7 @@ public final class ClusterActor
     /** What the calendar orders is decided on as if an operator had, once nothing else is under way. */
     private ReplyEffect<ClusterEvent, ClusterState> onTick(ClusterState state) {
         var now = clock.instant();
-        if (!isBehindItsNews() && ClusterReactions.isCalm(state) && mayReact(state)) {
+        if (!isBehindItsNews() && ClusterCondition.isCalm(state) && mayReact(state)) {
             var due = calendar.advance(new DecisionContext(state, seen, now, surroundings.ids()));
             calendar = due.next();
             if (!due.events().isEmpty()) {
@@ -466,7 +466,7 @@ public final class ClusterActor
             case NodeNews.Reported _, NodeNews.Progress _ -> {}
         }
         // Mostly an agent says what it said before, and nothing is under way: then the next tick is early enough.
-        return repeated && ClusterReactions.isCalm(state) ? Effect().noReply() : react(state);
+        return repeated && ClusterCondition.isCalm(state) ? Effect().noReply() : react(state);
     }
 
     /** What it was told is lost with it: the next tick starts another one and tells it all again. */
@@ -511,7 +511,7 @@ public final class ClusterActor
         if (reaction.events().isEmpty()) {
             reaction.needs().forEach(need -> fulfil(state, need));
             direct(state);
-            var allWell = ClusterReactions.isAllWell(state, seen);
+            var allWell = ClusterCondition.isAllWell(state, seen);
             if (!allWell) {
                 Deposed.toBeFenced(state, seen).forEach(id -> crew.fenceDeposed(id, clock.instant()));
             }
@@ -657,7 +657,7 @@ public final class ClusterActor
                 state,
                 lastSequenceNumber(context),
                 InstanceRows.of(state, seen),
-                InstanceRows.archives(state, seen),
+                ClusterCondition.archives(state, seen),
                 InstanceRows.parameters(state, seen),
                 Optional.of(LiveInputs.of(state, seen, clock.last(), refusal)));
     }

@@ -50,7 +50,7 @@ final class HandoverDriver {
                     var recovery = new HandoverRecovery(new DecisionContext(state, seen, now, ids), handover).events();
                     return recovery.isEmpty() ? events(state, handover, seen, now) : recovery;
                 })
-                .filter(events -> !events.isEmpty() || HandoverProgress.suspendsFailover(state))
+                .filter(events -> !events.isEmpty() || ClusterCondition.suspendsFailover(state))
                 .map(events -> new Reaction(events, new TreeSet<>()));
     }
 

@@ -30,12 +30,12 @@ record CertificateChecks(Instant now) {
         var problems = certificates.stream()
                 .filter(this::isNearExpiry)
                 .map(named -> named.notAfter().isAfter(now)
-                        ? Finding.warning("etcd", "certificates", named.expiry("expires"), REMEDY)
-                        : Finding.error("etcd", "certificates", named.expiry("expired"), REMEDY))
+                        ? Findings.warning("etcd", "certificates", named.expiry("expires"), REMEDY)
+                        : Findings.error("etcd", "certificates", named.expiry("expired"), REMEDY))
                 .toList();
         return problems.isEmpty()
                 ? certificates.stream().min(Comparator.comparing(Named::notAfter)).stream()
-                        .map(first -> Finding.ok("etcd", "certificates", first.expiry("is the first to expire,")))
+                        .map(first -> Findings.ok("etcd", "certificates", first.expiry("is the first to expire,")))
                         .toList()
                 : problems;
     }

@@ -49,8 +49,8 @@ public final class Doctor {
         var installation = loaded.get();
         var server = ServerProbe.of(installation.config());
         ConfigWarnings.of(installation.config())
-                .forEach(unsafe ->
-                        findings.add(Finding.warning(ORCHESTRATOR, unsafe.check(), unsafe.message(), unsafe.remedy())));
+                .forEach(unsafe -> findings.add(
+                        Findings.warning(ORCHESTRATOR, unsafe.check(), unsafe.message(), unsafe.remedy())));
         findings.addAll(JournalProbe.check(installation));
         findings.add(key(installation));
         findings.addAll(server.findings());
@@ -58,7 +58,7 @@ public final class Doctor {
                 ? Topology.of(server.clusters())
                 : Topology.of(inventory.getFirst(), server.clusters());
         if (inventory.isEmpty() && topology.hosts().isEmpty()) {
-            findings.add(Finding.warning(
+            findings.add(Findings.warning(
                     ORCHESTRATOR,
                     "hosts",
                     "no hosts were checked, since no cluster is known",
@@ -71,9 +71,9 @@ public final class Doctor {
     private static Finding key(Installation installation) {
         var ssh = installation.ssh();
         return SshKeys.publicKey(ssh)
-                .map(key -> Finding.ok(ORCHESTRATOR, "ssh-key", key))
+                .map(key -> Findings.ok(ORCHESTRATOR, "ssh-key", key))
                 .orElse(
-                        Finding.error(
+                        Findings.error(
                                 ORCHESTRATOR,
                                 "ssh-key",
                                 "the SSH key %s is missing or cannot be decrypted".formatted(ssh.identityFile()),
@@ -106,7 +106,7 @@ public final class Doctor {
         var own = host.runsPostgres() ? Optional.of(logins.asOrchestrator(host)) : Optional.<Connection>empty();
         if (own.orElse(null) instanceof Connection.Opened(var session)) {
             try (session) {
-                findings.add(Finding.ok(host.name(), "ssh", "host key known; the orchestrator can log in"));
+                findings.add(Findings.ok(host.name(), "ssh", "host key known; the orchestrator can log in"));
                 return new Visit(findings, probe.survey(host, session, findings));
             }
         }
@@ -117,7 +117,7 @@ public final class Doctor {
         } else {
             own.ifPresent(failed -> findings.add(loginFailure(host, failed)));
             var admin = trust.logins().asRoot(host, Logins.PROBE_TIMEOUT);
-            logins.adminFailure(host, admin).map(Finding::atMostWarning).ifPresent(findings::add);
+            logins.adminFailure(host, admin).map(Findings::atMostWarning).ifPresent(findings::add);
             if (admin instanceof Connection.Opened(var session)) {
                 try (session) {
                     surveyed = probe.survey(host, session, findings);
@@ -128,7 +128,7 @@ public final class Doctor {
         return new Visit(
                 host.runsPostgres()
                         ? findings
-                        : findings.stream().map(Finding::atMostWarning).toList(),
+                        : findings.stream().map(Findings::atMostWarning).toList(),
                 surveyed);
     }
 
@@ -138,7 +138,7 @@ public final class Doctor {
             case Connection.Unreachable(var reason) -> reason;
             case Connection.Opened _ -> throw new IllegalArgumentException("the login has succeeded");
         };
-        return Finding.error(
+        return Findings.error(
                 host.name(),
                 "ssh",
                 "the orchestrator cannot log in: " + why,

@@ -50,7 +50,7 @@ record EtcdAdministration(List<String> urls, EtcdProbe probe, InstantSource cloc
         return mayRemove
                 ? new EtcdMembership.Changes(
                         List.of(),
-                        List.of(Finding.error(
+                        List.of(Findings.error(
                                 "etcd", "members", "cannot change etcd's members: " + why, "see docs/etcd.md")))
                 : EtcdMembership.Changes.NONE;
     }

@@ -52,7 +52,7 @@ record EtcdCertificateSurvey(Installation installation, HostKeyTrust trust, Cons
                             return Optional.of(Member.of(host, output, isNew, client(host, files)));
                         }
                         case Outcome.Failed(var why) ->
-                            failure = Optional.of(Finding.error(
+                            failure = Optional.of(Findings.error(
                                     host.name(),
                                     "certificates",
                                     "cannot read %s: %s".formatted(EtcdCertificates.DIRECTORY, why),
@@ -61,7 +61,8 @@ record EtcdCertificateSurvey(Installation installation, HostKeyTrust trust, Cons
                 }
             }
         }
-        failure.map(finding -> isNew ? finding : finding.atMostWarning()).ifPresent(findings);
+        failure.map(finding -> isNew ? finding : Findings.atMostWarning(finding))
+                .ifPresent(findings);
         return Optional.empty();
     }
 

@@ -136,7 +136,7 @@ record EtcdCertificates(Instant now, SecureRandom random) {
     }
 
     private static Changes refuse(String why) {
-        return Changes.of(Finding.error(
+        return Changes.of(Findings.error(
                 "etcd",
                 "certificates",
                 why,

@@ -27,7 +27,7 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
         for (var status : statuses) {
             switch (status) {
                 case Unreachable(var url, var why) ->
-                    findings.add(Finding.error(
+                    findings.add(Findings.error(
                             ETCD,
                             "reachable",
                             "%s is unreachable: %s".formatted(url, why),
@@ -51,8 +51,8 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
 
     private static Finding leader(Answering member) {
         return member.hasLeader()
-                ? Finding.ok(ETCD, "reachable", member.url())
-                : Finding.error(
+                ? Findings.ok(ETCD, "reachable", member.url())
+                : Findings.error(
                         ETCD,
                         "reachable",
                         member.url() + " has no leader",
@@ -69,7 +69,7 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
                 .distinct()
                 .count();
         if (ids > 1) {
-            return List.of(Finding.error(
+            return List.of(Findings.error(
                     ETCD,
                     "members",
                     "the endpoints belong to %d different etcd clusters".formatted(ids),
@@ -85,9 +85,9 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
         var login = "check matriarch.etcd.user and .password; that user must read and write pg_namespace";
         return switch (cluster) {
             case Cluster.LoginRefused(var why) ->
-                List.of(Finding.error(ETCD, "access", "etcd refuses the login: " + why, login));
+                List.of(Findings.error(ETCD, "access", "etcd refuses the login: " + why, login));
             case Cluster.Unknown(var why) ->
-                List.of(Finding.warning(
+                List.of(Findings.warning(
                         ETCD,
                         "members",
                         "members and alarms were not checked: " + why,
@@ -96,15 +96,15 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
                 Stream.concat(
                                 Stream.of(members(known.members()), alarms(known.alarms())),
                                 known.readError().stream()
-                                        .map(why -> Finding.error(ETCD, "access", "a read has failed: " + why, login)))
+                                        .map(why -> Findings.error(ETCD, "access", "a read has failed: " + why, login)))
                         .toList();
         };
     }
 
     private static Finding members(int count) {
         return count >= 3
-                ? Finding.ok(ETCD, "members", count + " members")
-                : Finding.warning(
+                ? Findings.ok(ETCD, "members", count + " members")
+                : Findings.warning(
                         ETCD,
                         "members",
                         "etcd has %s; while one is down, no failover is possible"
@@ -114,9 +114,9 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
 
     private static Finding alarms(List<String> alarms) {
         if (alarms.isEmpty()) {
-            return Finding.ok(ETCD, "alarms", "none");
+            return Findings.ok(ETCD, "alarms", "none");
         }
-        return Finding.error(
+        return Findings.error(
                 ETCD,
                 "alarms",
                 "etcd has raised %s and takes no writes, so no failover is possible"
@@ -128,22 +128,22 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
 
     private List<Finding> quota(Answering largest) {
         var quota = largest.quotaBytes();
-        var message = "%s of %s used".formatted(HostChecks.size(largest.sizeBytes()), HostChecks.size(quota));
+        var message = "%s of %s used".formatted(Findings.size(largest.sizeBytes()), Findings.size(quota));
         var findings = new ArrayList<Finding>();
         findings.add(
                 largest.sizeBytes() >= quota / 2
-                        ? Finding.warning(
+                        ? Findings.warning(
                                 ETCD,
                                 "quota",
                                 message,
                                 "run etcdctl compact REVISION and etcdctl defrag --cluster, or raise --quota-backend-bytes")
-                        : Finding.ok(ETCD, "quota", message));
+                        : Findings.ok(ETCD, "quota", message));
         if (quota < declaredQuotaBytes) {
-            findings.add(Finding.warning(
+            findings.add(Findings.warning(
                     ETCD,
                     "quota",
                     "etcd's quota of %s is below pg_etcd_quota (%s), so agents warn and compact too late"
-                            .formatted(HostChecks.size(quota), HostChecks.size(declaredQuotaBytes)),
+                            .formatted(Findings.size(quota), Findings.size(declaredQuotaBytes)),
                     "set pg_etcd_quota: " + quota));
         }
         return findings;
@@ -152,20 +152,20 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
     private Finding compaction(Answering member) {
         var remedy = "set ETCD_AUTO_COMPACTION_RETENTION=1h on every member, and restart them one at a time";
         if (retentions.stream().anyMatch(retention -> retention.matches("0+[a-z]*"))) {
-            return Finding.warning(ETCD, "compaction", "automatic compaction is off on a member", remedy);
+            return Findings.warning(ETCD, "compaction", "automatic compaction is off on a member", remedy);
         }
         if (!retentions.isEmpty()) {
-            return Finding.ok(ETCD, "compaction", "automatic, retention " + retentions.getFirst());
+            return Findings.ok(ETCD, "compaction", "automatic, retention " + retentions.getFirst());
         }
         if (member.compactedRevision() > 0) {
-            return Finding.ok(
+            return Findings.ok(
                     ETCD,
                     "compaction",
                     "compacted up to revision %d of %d".formatted(member.compactedRevision(), member.revision()));
         }
         return member.revision() < YOUNG_REVISIONS
-                ? Finding.ok(ETCD, "compaction", "not needed yet at revision " + member.revision())
-                : Finding.warning(
+                ? Findings.ok(ETCD, "compaction", "not needed yet at revision " + member.revision())
+                : Findings.warning(
                         ETCD,
                         "compaction",
                         "none of %d revisions has been compacted".formatted(member.revision()),

@@ -65,7 +65,7 @@ record EtcdMembership(
                 .filter(member -> group.stream().noneMatch(host -> host.name().equals(member.host())))
                 .toList();
         if (!mayRemove) {
-            undeclared.forEach(member -> findings.add(Finding.warning(
+            undeclared.forEach(member -> findings.add(Findings.warning(
                     "etcd",
                     "members",
                     "the member %s is not in the group etcd".formatted(member.host()),
@@ -102,7 +102,7 @@ record EtcdMembership(
     private Optional<Finding> obstacle(HostSpec host) {
         return isEmpty(host.name())
                 ? Optional.empty()
-                : Optional.of(Finding.error(
+                : Optional.of(Findings.error(
                         host.name(),
                         "etcd",
                         "the host has an etcd, or the data of one, and is no member of the group's; it is left alone",
@@ -164,7 +164,7 @@ record EtcdMembership(
     }
 
     private static Optional<Finding> refuse(String message, String remedy) {
-        return Optional.of(Finding.error("etcd", "members", message, remedy));
+        return Optional.of(Findings.error("etcd", "members", message, remedy));
     }
 
     static boolean votes(Member member) {

@@ -116,7 +116,7 @@ record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<Stri
     }
 
     private static Plan refuse(SurveyedHost host, String message, String remedy) {
-        return Plan.of(Finding.error(host.name(), "etcd", message, remedy));
+        return Plan.of(Findings.error(host.name(), "etcd", message, remedy));
     }
 
     private static String configuration(HostSpec member, String cluster, String state, boolean encrypted) {

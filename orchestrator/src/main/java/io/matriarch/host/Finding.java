@@ -19,23 +19,7 @@ public record Finding(Severity severity, String subject, String check, String me
         ERROR
     }
 
-    static Finding ok(String subject, String check, String message) {
-        return new Finding(Severity.OK, subject, check, message, Optional.empty());
-    }
-
-    static Finding warning(String subject, String check, String message, String remedy) {
-        return new Finding(Severity.WARNING, subject, check, message, Optional.of(remedy));
-    }
-
-    static Finding error(String subject, String check, String message, String remedy) {
-        return new Finding(Severity.ERROR, subject, check, message, Optional.of(remedy));
-    }
-
     public static boolean anyError(List<Finding> findings) {
         return findings.stream().anyMatch(finding -> finding.severity() == Severity.ERROR);
-    }
-
-    Finding atMostWarning() {
-        return severity == Severity.ERROR ? new Finding(Severity.WARNING, subject, check, message, remedy) : this;
     }
 }

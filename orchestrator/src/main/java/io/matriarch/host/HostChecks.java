@@ -213,20 +213,15 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
     }
 
     static Finding disk(String subject, String directory, HostFacts.Disk disk) {
-        var message = "%s of %s free for %s".formatted(size(disk.freeBytes()), size(disk.totalBytes()), directory);
+        var message = "%s of %s free for %s"
+                .formatted(Findings.size(disk.freeBytes()), Findings.size(disk.totalBytes()), directory);
         if (disk.freeBytes() < LEAST_FREE_BYTES) {
-            return Finding.error(
+            return Findings.error(
                     subject, "disk", message, "free space or enlarge the volume; at least 512 MiB are needed");
         }
         return disk.freeBytes() < disk.totalBytes() / 10
-                ? Finding.warning(subject, "disk", message, "free space or enlarge the volume; it is over 90 % full")
-                : Finding.ok(subject, "disk", message);
-    }
-
-    static String size(long bytes) {
-        return bytes < 1L << 30
-                ? (bytes >> 20) + " MiB"
-                : String.format(Locale.ROOT, "%.1f GiB", bytes / (double) (1L << 30));
+                ? Findings.warning(subject, "disk", message, "free space or enlarge the volume; it is over 90 % full")
+                : Findings.ok(subject, "disk", message);
     }
 
     private Finding clock() {
@@ -272,14 +267,14 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
     }
 
     private Finding ok(String check, String message) {
-        return Finding.ok(host.name(), check, message);
+        return Findings.ok(host.name(), check, message);
     }
 
     private Finding warning(String check, String message, String remedy) {
-        return Finding.warning(host.name(), check, message, remedy);
+        return Findings.warning(host.name(), check, message, remedy);
     }
 
     private Finding error(String check, String message, String remedy) {
-        return Finding.error(host.name(), check, message, remedy);
+        return Findings.error(host.name(), check, message, remedy);
     }
 }

@@ -106,7 +106,7 @@ final class HostKeyTrust implements AutoCloseable {
                         : new Verdict.Added(new Addition(subject, key, "from " + file));
             case Result.Changed(var key, var file) ->
                 new Verdict.Refused(
-                        Finding.error(
+                        Findings.error(
                                 subject,
                                 "host-key",
                                 "the host key %s differs from the one in %s".formatted(key.fingerprint(), file),
@@ -114,7 +114,7 @@ final class HostKeyTrust implements AutoCloseable {
             case Result.Unknown(var key) ->
                 acceptNew
                         ? new Verdict.Added(new Addition(subject, key, "new"))
-                        : new Verdict.Refused(Finding.error(
+                        : new Verdict.Refused(Findings.error(
                                 subject,
                                 "host-key",
                                 "the host key %s is not in %s".formatted(key.fingerprint(), recorded),

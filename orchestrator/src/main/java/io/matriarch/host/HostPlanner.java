@@ -86,7 +86,7 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                 && version.map(String::valueOf).orElse(debian).equals(debian)) {
             return install("postgresql-" + debian);
         }
-        return Plan.of(Finding.error(
+        return Plan.of(Findings.error(
                 host.name(),
                 "packages",
                 "%s has no programs of PostgreSQL%s"
@@ -123,7 +123,7 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
             // An instance that has data keeps its directory, wherever that is.
             return facts.has("data-version", layout.home(instance)) || facts.has("deployed", layout.home(instance))
                     ? Plan.NOTHING
-                    : Plan.of(Finding.warning(
+                    : Plan.of(Findings.warning(
                             host.name(),
                             "directories",
                             "pg_data %s is not empty and is left alone; %s would use %s/data"
@@ -134,7 +134,7 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
             return Plan.NOTHING;
         }
         if (occupied) {
-            return Plan.of(Finding.error(
+            return Plan.of(Findings.error(
                     host.name(),
                     "directories",
                     "%s is not empty and %s cannot write to it".formatted(path, layout.user()),
@@ -158,7 +158,7 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
     private Plan unit(SurveyedHost host, Instance instance) {
         var facts = host.facts();
         if (!facts.hasSystemd()) {
-            return Plan.of(Finding.warning(
+            return Plan.of(Findings.warning(
                     host.name(),
                     "unit",
                     "the host does not run systemd, so no agent starts at boot",

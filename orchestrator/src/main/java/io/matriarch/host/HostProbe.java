@@ -24,7 +24,7 @@ record HostProbe(NodeLayout layout, Optional<String> publicKey, InstantSource cl
         return switch (session.run(Resources.PROBE, arguments(host))) {
             case Outcome.Succeeded(var output) -> Optional.of(new SurveyedHost(host, HostFacts.parse(output, offset)));
             case Outcome.Failed(var why) -> {
-                findings.add(Finding.error(
+                findings.add(Findings.error(
                         host.name(),
                         "ssh",
                         "the host could not be examined: " + why,

@@ -44,7 +44,7 @@ final class HostReport {
 
     private static void pass(List<Finding> findings, SurveyedHost host, String check, String message) {
         if (findings.stream().noneMatch(finding -> finding.check().equals(check))) {
-            findings.add(Finding.ok(host.name(), check, message));
+            findings.add(Findings.ok(host.name(), check, message));
         }
     }
 }

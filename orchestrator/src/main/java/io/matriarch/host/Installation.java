@@ -36,7 +36,7 @@ record Installation(MatriarchConfig config, Account account) {
         var current = Account.current();
         var account = isPackaged ? Account.named(SERVICE_USER).orElse(current) : current;
         if (!account.name().equals(current.name()) && !current.isRoot()) {
-            findings.add(Finding.error(
+            findings.add(Findings.error(
                     ORCHESTRATOR,
                     "configuration",
                     "%s cannot read the files of the service user %s".formatted(current.name(), account.name()),
@@ -45,7 +45,7 @@ record Installation(MatriarchConfig config, Account account) {
         }
         return switch (read(file, account, environment)) {
             case ConfigReading.Invalid(var errors) -> {
-                errors.forEach(error -> findings.add(Finding.error(
+                errors.forEach(error -> findings.add(Findings.error(
                         ORCHESTRATOR,
                         "configuration",
                         error.sentence(),
@@ -53,7 +53,7 @@ record Installation(MatriarchConfig config, Account account) {
                 yield Optional.empty();
             }
             case ConfigReading.Loaded loaded -> {
-                findings.add(Finding.ok(
+                findings.add(Findings.ok(
                         ORCHESTRATOR, "configuration", file.map(Path::toString).orElse("the defaults")));
                 yield Optional.of(new Installation(loaded.config(), account));
             }

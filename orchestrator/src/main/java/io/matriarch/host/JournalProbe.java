@@ -48,7 +48,7 @@ final class JournalProbe {
             var store = Files.getFileStore(nearest);
             return List.of(
                     writable
-                            ? Finding.ok(
+                            ? Findings.ok(
                                     ORCHESTRATOR, "journal", file + (nearest.equals(file) ? "" : " (not created yet)"))
                             : error(
                                     "%s does not own %s, and needs to write %s"
@@ -76,7 +76,7 @@ final class JournalProbe {
                 var row = statement.executeQuery("SELECT current_setting('transaction_read_only')::boolean")) {
             return row.next() && row.getBoolean(1)
                     ? error(journal.url() + " is read-only", "point matriarch.journal.url to the primary")
-                    : Finding.ok(ORCHESTRATOR, "journal", journal.url());
+                    : Findings.ok(ORCHESTRATOR, "journal", journal.url());
         } catch (SQLException failed) {
             return error(
                     "cannot connect to %s: %s".formatted(journal.url(), failed.getMessage()),
@@ -85,6 +85,6 @@ final class JournalProbe {
     }
 
     private static Finding error(String message, String remedy) {
-        return Finding.error(ORCHESTRATOR, "journal", message, remedy);
+        return Findings.error(ORCHESTRATOR, "journal", message, remedy);
     }
 }

@@ -120,7 +120,7 @@ record Logins(SshSettings orchestrator, Options options, Account operator, Map<N
             case Connection.Opened _ -> Optional.empty();
             case Connection.Unreachable(var why) -> Optional.of(unreachable(host.name(), why));
             case Connection.Refused(var why) ->
-                Optional.of(Finding.error(
+                Optional.of(Findings.error(
                         host.name(),
                         "sudo",
                         why,
@@ -131,7 +131,7 @@ record Logins(SshSettings orchestrator, Options options, Account operator, Map<N
     }
 
     static Finding unreachable(String subject, String why) {
-        return Finding.error(
+        return Findings.error(
                 subject,
                 "ssh",
                 why,

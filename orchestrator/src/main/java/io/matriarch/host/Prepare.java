@@ -113,7 +113,7 @@ public final class Prepare {
         var ssh = installation.ssh();
         var present = SshKeys.publicKey(ssh);
         if (present.isEmpty() && Files.exists(ssh.identityFile())) {
-            findings.add(Finding.error(
+            findings.add(Findings.error(
                     ORCHESTRATOR,
                     "ssh-key",
                     "the SSH key %s cannot be read or decrypted".formatted(ssh.identityFile()),
@@ -246,7 +246,7 @@ public final class Prepare {
 
     private EtcdMembership.Changes planMembers(EtcdAdministration etcd, List<SurveyedHost> hosts) {
         if (etcdMembers().isEmpty() && removesEtcdMembers) {
-            findings.add(Finding.error(
+            findings.add(Findings.error(
                     "etcd",
                     "members",
                     "prepare does not manage an etcd that matriarch.etcd names",
@@ -304,7 +304,7 @@ public final class Prepare {
                     installation.account().append(step.file(), step.text().value());
                 }
             } catch (IOException failed) {
-                findings.add(Finding.error(
+                findings.add(Findings.error(
                         ORCHESTRATOR,
                         "step",
                         "cannot write %s: %s".formatted(step.file(), failed),
@@ -333,7 +333,7 @@ public final class Prepare {
             if (step.run(session) instanceof Outcome.Failed(var why)) {
                 var log =
                         step instanceof Step.InstallPackages ? " (see /var/log/matriarch-prepare.log on the host)" : "";
-                return Optional.of(Finding.error(
+                return Optional.of(Findings.error(
                         host,
                         "step",
                         "cannot %s: %s".formatted(step.description(), why),
@@ -358,7 +358,7 @@ public final class Prepare {
                 }
             }
         } catch (IOException failed) {
-            findings.add(Finding.error(
+            findings.add(Findings.error(
                     "etcd",
                     "members",
                     "cannot %s: %s".formatted(change.description(), failed.getMessage()),
@@ -388,7 +388,7 @@ public final class Prepare {
                 }
             }
         }
-        findings.add(Finding.warning(
+        findings.add(Findings.warning(
                 host.name(),
                 "unit",
                 "the unit of the removed member was not stopped",

@@ -36,7 +36,7 @@ record PreparePlan(SurveyedHost host, Plan plan) {
                     if (!plan.packages().isEmpty() && !host.facts().has("program", "apt-get")) {
                         var distribution = Distribution.of(host.facts());
                         findings.add(
-                                Finding.error(
+                                Findings.error(
                                         host.name(),
                                         "packages",
                                         "the host has no apt-get, and lacks: "
@@ -62,7 +62,7 @@ record PreparePlan(SurveyedHost host, Plan plan) {
     Finding unavailable(String why) {
         var isVersioned =
                 plan.packages().stream().anyMatch(name -> name.startsWith("postgresql-") && why.contains(name));
-        return Finding.error(
+        return Findings.error(
                 host.name(),
                 "packages",
                 "apt-get cannot install %s: %s".formatted(String.join(", ", plan.packages()), why),

@@ -41,12 +41,12 @@ enum Program {
                 .findFirst()
                 .map(MatchResult::group)
                 .map(version -> Arrays.compare(numbers(version), numbers(minimum)) < 0
-                        ? Finding.warning(
+                        ? Findings.warning(
                                 subject,
                                 "versions",
                                 "%s %s is older than the minimum, %s".formatted(title, version, minimum),
                                 remedy)
-                        : Finding.ok(
+                        : Findings.ok(
                                 subject,
                                 "versions",
                                 "%s %s (tested: %s and %s)".formatted(title, version, onDebian12, onDebian13)));

@@ -58,7 +58,7 @@ record ServerProbe(List<Finding> findings, Map<ClusterName, ClusterState> cluste
     }
 
     private static ServerProbe read(HttpCall api, List<ClusterBody> bodies) throws IOException {
-        var findings = new ArrayList<>(List.of(Finding.ok(Installation.ORCHESTRATOR, "api", api.baseUrl())));
+        var findings = new ArrayList<>(List.of(Findings.ok(Installation.ORCHESTRATOR, "api", api.baseUrl())));
         SortedMap<ClusterName, ClusterState> clusters = new TreeMap<>();
         for (var body : bodies) {
             if (body.lifecycle().equals("managed")) {
@@ -78,7 +78,7 @@ record ServerProbe(List<Finding> findings, Map<ClusterName, ClusterState> cluste
         var name = cluster.name();
         var findings = new ArrayList<Finding>();
         if (cluster.paused()) {
-            findings.add(Finding.warning(
+            findings.add(Findings.warning(
                     name,
                     "failover",
                     "automatic failover is paused",
@@ -86,11 +86,11 @@ record ServerProbe(List<Finding> findings, Map<ClusterName, ClusterState> cluste
         }
         var remedy = "see matriarch list and matriarch events " + name;
         if (cluster.rows().stream().noneMatch(row -> !row.role().equals("replica") && row.isWell())) {
-            findings.add(Finding.error(name, "instances", "the cluster has no running primary", remedy));
+            findings.add(Findings.error(name, "instances", "the cluster has no running primary", remedy));
         }
         cluster.rows().stream()
                 .filter(row -> !row.isWell())
-                .forEach(row -> findings.add(Finding.warning(
+                .forEach(row -> findings.add(Findings.warning(
                         name,
                         "instances",
                         "%s is %s%s"
@@ -100,11 +100,11 @@ record ServerProbe(List<Finding> findings, Map<ClusterName, ClusterState> cluste
                                         row.note().map(note -> ": " + note).orElse("")),
                         remedy)));
         return findings.isEmpty()
-                ? List.of(Finding.ok(name, "instances", cluster.rows().size() + " healthy"))
+                ? List.of(Findings.ok(name, "instances", cluster.rows().size() + " healthy"))
                 : findings;
     }
 
     private static ServerProbe failed(String message, String remedy) {
-        return new ServerProbe(List.of(Finding.error(Installation.ORCHESTRATOR, "api", message, remedy)), Map.of());
+        return new ServerProbe(List.of(Findings.error(Installation.ORCHESTRATOR, "api", message, remedy)), Map.of());
     }
 }

@@ -82,25 +82,25 @@ sealed interface Step {
         var remedy = "run matriarch prepare INVENTORY, or as root: ";
         return switch (this) {
             case InstallPackages(var packages, var _) ->
-                Finding.error(
+                Findings.error(
                         host,
                         "packages",
                         "not installed: " + String.join(", ", distribution.packages(packages)),
                         distribution.remedy(packages));
             case CreateAccount(var user) ->
-                Finding.error(
+                Findings.error(
                         host,
                         "account",
                         "the account %s does not exist".formatted(user),
                         remedy + "useradd --system --create-home " + user);
             case AuthorizeKey(var user, var key) ->
-                Finding.error(
+                Findings.error(
                         host,
                         "ssh",
                         "%s does not accept the orchestrator's SSH key".formatted(user),
                         remedy + "add \"%s\" to ~%s/.ssh/authorized_keys".formatted(key, user));
             case CreateDirectory(var user, var path) ->
-                Finding.error(
+                Findings.error(
                         host,
                         "directories",
                         "%s cannot write to %s".formatted(user, path),
@@ -113,19 +113,19 @@ sealed interface Step {
                         file.path() + " is missing or out of date",
                         Optional.of("run matriarch prepare INVENTORY"));
             case WriteSecret secret ->
-                Finding.error(
+                Findings.error(
                         host,
                         "certificates",
                         secret.path() + " is missing or out of date",
                         "run matriarch prepare INVENTORY");
             case EnableUnit(var unit) ->
-                Finding.warning(
+                Findings.warning(
                         host,
                         "unit",
                         unit + " is not enabled, so it does not start at boot",
                         remedy + "systemctl enable " + unit);
             case StartUnit(var unit) ->
-                Finding.error(host, "unit", unit + " is not running", remedy + "systemctl enable --now " + unit);
+                Findings.error(host, "unit", unit + " is not running", remedy + "systemctl enable --now " + unit);
         };
     }
 }

@@ -60,7 +60,7 @@ final class AdoptedSettings {
             findings.error(
                     at(NamedSetting.ETCD_EXTERNAL.key()), "pg_etcd_cert and pg_etcd_key must be declared together");
         }
-        return cluster.with(new MemberNames(names).declaredIn(spec.settings()));
+        return Declarations.with(cluster, new MemberNames(names).declaredIn(spec.settings()));
     }
 
     private void check(ClusterSettings settings) {
@@ -101,7 +101,7 @@ final class AdoptedSettings {
         if (next.usesExternalEtcd() && next.etcdEndpoints().isEmpty()) {
             found.add("pg_etcd_external requires the group etcd");
         }
-        if (!ApplyPlan.isThere(state)) {
+        if (!Declarations.isThere(state)) {
             return found;
         }
         if (next.usesExternalEtcd() != state.settings().usesExternalEtcd()) {

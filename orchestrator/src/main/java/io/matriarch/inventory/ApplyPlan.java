@@ -104,22 +104,15 @@ public record ApplyPlan(List<PlanStep> steps) {
 
     private static SortedMap<NodeAddress, InstanceId> tenants(Map<ClusterName, ClusterState> current) {
         return current.values().stream()
-                .filter(ApplyPlan::isThere)
+                .filter(Declarations::isThere)
                 .flatMap(state -> state.instances().values().stream())
                 .map(InstanceState::spec)
                 .collect(Collectors.toMap(InstanceSpec::address, InstanceSpec::id, (a, b) -> a, TreeMap::new));
     }
 
-    static boolean isThere(ClusterState state) {
-        return switch (state.lifecycle()) {
-            case MANAGED, LEAVING -> true;
-            case UNKNOWN, REMOVED -> false;
-        };
-    }
-
     private static List<PlanStep> steps(
             ClusterSpec declared, ClusterState state, Map<InstanceId, ParameterReport> running, Instant now) {
-        if (!isThere(state)) {
+        if (!Declarations.isThere(state)) {
             return List.of(new RegisterCluster(declared));
         }
         var steps = new ArrayList<PlanStep>();
@@ -235,7 +228,7 @@ public record ApplyPlan(List<PlanStep> steps) {
             }
             for (var instance : declared.instances()) {
                 checkAddress(instance, state, tenants);
-                if (isThere(state)
+                if (Declarations.isThere(state)
                         && state.isLedBy(instance.id())
                         && !instance.role().mayLead()) {
                     add(
@@ -244,7 +237,7 @@ public record ApplyPlan(List<PlanStep> steps) {
                             "this instance is the current primary, and this role is not eligible for promotion; run matriarch switchover first");
                 }
             }
-            if (isThere(state) && state.system().isPresent()) {
+            if (Declarations.isThere(state) && state.system().isPresent()) {
                 var substitute = state.instances().keySet().stream()
                         .flatMap(id -> Optional.ofNullable(running.get(id)).stream())
                         .flatMap(parameters -> parameters.substitute().stream())
@@ -259,7 +252,9 @@ public record ApplyPlan(List<PlanStep> steps) {
             if (upstream.isEmpty()) {
                 return;
             }
-            if (isThere(state) && !state.isStandby() && state.leader().isPresent()) {
+            if (Declarations.isThere(state)
+                    && !state.isStandby()
+                    && state.leader().isPresent()) {
                 add(
                         path,
                         upstream.get().toString(),
@@ -289,7 +284,7 @@ public record ApplyPlan(List<PlanStep> steps) {
 
         private void checkAddress(
                 InstanceSpec declared, ClusterState state, SortedMap<NodeAddress, InstanceId> tenants) {
-            var present = isThere(state)
+            var present = Declarations.isThere(state)
                     ? state.instance(declared.id())
                             .map(instance -> instance.spec().address())
                     : Optional.<NodeAddress>empty();

@@ -301,7 +301,7 @@ final class DatabaseReader {
     private Optional<RoleName> owner(Value at) {
         return reader.named(at, OWNER_RULE, RoleName::new)
                 .filter(role -> declared.contains(role)
-                        || role.equals(RoleReader.SUPERUSER)
+                        || role.equals(InventoryKeys.SUPERUSER)
                         || RoleReader.DEFAULT_ROLES.contains(role))
                 .or(() -> reader.refuse(at, OWNER_RULE));
     }

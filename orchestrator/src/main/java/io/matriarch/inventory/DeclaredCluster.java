@@ -7,11 +7,8 @@ import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.internal.member.EtcdSecrets;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -68,22 +65,5 @@ public record DeclaredCluster(
         var some = new TreeMap<>(ownPasswords);
         some.keySet().retainAll(EtcdSecrets.NAMES);
         return some;
-    }
-
-    DeclaredCluster with(ClusterSettings settings) {
-        return with(new ClusterSpec(spec.name(), settings, spec.instances()));
-    }
-
-    DeclaredCluster with(List<InstanceSpec> instances) {
-        return with(new ClusterSpec(spec.name(), spec.settings(), instances));
-    }
-
-    private DeclaredCluster with(ClusterSpec other) {
-        return new DeclaredCluster(other, passwords, ownPasswords, backupSecrets, baselines, variables, restPassword);
-    }
-
-    DeclaredCluster withRestPassword(Secret password) {
-        return new DeclaredCluster(
-                spec, passwords, ownPasswords, backupSecrets, baselines, variables, Optional.of(password));
     }
 }

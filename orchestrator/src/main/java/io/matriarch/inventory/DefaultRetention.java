@@ -39,8 +39,8 @@ final class DefaultRetention {
                         .filter(number -> !isDefined(declared, number))
                         .mapToObj(number -> unlimited(backups, number))
                         .findFirst())
-                .map(backups ->
-                        declared.with(settings.withPeriphery(settings.around().withBackups(Optional.of(backups)))));
+                .map(backups -> Declarations.with(
+                        declared, settings.withPeriphery(settings.around().withBackups(Optional.of(backups)))));
     }
 
     /** Whether {@code pgbackrest_repo} has the options of repository 1 or 2. Only {@code local} can be used without them. */

@@ -23,11 +23,11 @@ final class DiskDefaults {
             var settings = declared.spec().settings();
             var named = new TreeMap<>(settings.named().orElseGet(TreeMap::new));
             Optional.ofNullable(current.get(name))
-                    .filter(ApplyPlan::isThere)
+                    .filter(Declarations::isThere)
                     .map(state -> state.settings().declared(SETTING))
                     .orElse(Optional.of("true"))
                     .ifPresent(value -> named.putIfAbsent(SETTING.key(), value));
-            clusters.put(name, declared.with(settings.withNamed(named)));
+            clusters.put(name, Declarations.with(declared, settings.withNamed(named)));
             if (!named.containsKey(SETTING.key())) {
                 notices.add(new InventoryNotice(
                         InventoryNotice.Kind.ADJUSTED,

@@ -59,7 +59,7 @@ final class HostAddresses {
                     .ifPresent(target -> ansibleHosts.put(lower(host.host()), lower(target)));
         }
         for (var state : clusters) {
-            if (ApplyPlan.isThere(state) && declared.contains(state.name().value())) {
+            if (Declarations.isThere(state) && declared.contains(state.name().value())) {
                 current.put(state.name(), state);
                 recorded.putAll(HostNames.of(state.settings()).addresses());
                 state.instances().values().stream()
@@ -178,7 +178,7 @@ final class HostAddresses {
                                         addressesIn(instance.settingsIn(spec.settings())))))
                 .flatMap(address -> namesByAddress.getOrDefault(address, Collections.emptySortedSet()).stream())
                 .forEach(name -> names.put(name, used.getOrDefault(name, List.of())));
-        return cluster.with(new HostNames(names).declaredIn(spec.settings()));
+        return Declarations.with(cluster, new HostNames(names).declaredIn(spec.settings()));
     }
 
     private static Stream<String> addressesIn(ClusterSettings settings) {

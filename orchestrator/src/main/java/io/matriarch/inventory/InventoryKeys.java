@@ -8,6 +8,7 @@ import static io.matriarch.inventory.InventoryKey.Scope.SAME_ON_ALL_HOSTS;
 import io.matriarch.inventory.InventoryKey.Parser;
 import io.matriarch.inventory.InventoryKey.Scalar;
 import io.matriarch.inventory.InventoryKey.Scope;
+import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.BackupOptions;
@@ -145,6 +146,8 @@ final class InventoryKeys {
                     "Let roles that are not in the inventory connect through PgBouncer."),
             TypedReader::bool,
             false);
+
+    static final RoleName SUPERUSER = new RoleName("postgres");
 
     static {
         declareHosts();

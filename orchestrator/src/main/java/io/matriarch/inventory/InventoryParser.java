@@ -105,10 +105,12 @@ public final class InventoryParser {
             SortedMap<ClusterName, DeclaredCluster> clusters,
             HostAddresses addresses) {
         var placed = new TreeMap<>(clusters);
-        placed.replaceAll((name, cluster) -> cluster.with(cluster.spec()
-                .settings()
-                .withEtcdEndpoints(addresses.etcdOf(name, etcd))
-                .withPeriphery(cluster.spec().settings().around().withNames(names))));
+        placed.replaceAll((name, cluster) -> Declarations.with(
+                cluster,
+                cluster.spec()
+                        .settings()
+                        .withEtcdEndpoints(addresses.etcdOf(name, etcd))
+                        .withPeriphery(cluster.spec().settings().around().withNames(names))));
         placed.replaceAll((_, cluster) -> addresses.recordedIn(cluster));
         return placed;
     }

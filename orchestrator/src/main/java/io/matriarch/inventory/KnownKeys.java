@@ -98,7 +98,7 @@ final class KnownKeys {
 
     private static boolean isSoAnyway(String key, Value value) {
         return key.equals(SUPERUSER)
-                && value.text().filter(RoleReader.SUPERUSER.value()::equals).isPresent();
+                && value.text().filter(InventoryKeys.SUPERUSER.value()::equals).isPresent();
     }
 
     private static boolean isOfAnotherModule(String key) {

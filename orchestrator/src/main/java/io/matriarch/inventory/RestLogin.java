@@ -37,8 +37,9 @@ final class RestLogin {
         named.compute(
                 NamedSetting.REST_USER.key(),
                 (_, _) -> user.filter(_ -> keeps || password.isPresent()).orElse(null));
-        var next = cluster.with(settings.withNamed(named));
-        return password.map(next::withRestPassword).orElse(next);
+        var next = Declarations.with(cluster, settings.withNamed(named));
+        return password.map(secret -> Declarations.withRestPassword(next, secret))
+                .orElse(next);
     }
 
     /** For a client that collects the secrets of an inventory whose host names only the server can resolve. */

@@ -55,12 +55,10 @@ final class RoleReader {
                     .map(RoleName::new)
                     .toList();
 
-    static final RoleName SUPERUSER = new RoleName("postgres");
-
     /** Names that PostgreSQL refuses for roles: they are words of its GRANT and SET ROLE. */
     private static final List<String> RESERVED = List.of("public", "none");
 
-    static final List<RoleName> OURS = List.of(SUPERUSER, new RoleName("replicator"));
+    static final List<RoleName> OURS = List.of(InventoryKeys.SUPERUSER, new RoleName("replicator"));
 
     static final String NAME_RULE =
             "a role name must have 1 to 63 bytes and no control characters, must not start with pg_, and must not be public or none";

@@ -69,8 +69,8 @@ final class SitePairs {
     private void join(ClusterName one, ClusterName other) {
         var first = declared(one);
         var second = declared(other);
-        clusters.put(one, first.with(towards(first.spec().settings(), second.spec())));
-        clusters.put(other, second.with(towards(second.spec().settings(), first.spec())));
+        clusters.put(one, Declarations.with(first, towards(first.spec().settings(), second.spec())));
+        clusters.put(other, Declarations.with(second, towards(second.spec().settings(), first.spec())));
     }
 
     /** The link is not weaker in the other direction; but a root certificate is a file on the other site's hosts. */
@@ -138,9 +138,9 @@ final class SitePairs {
             var state = current.getOrDefault(name, ClusterState.unknown(name));
             var settings =
                     SitePair.inForce(state, withUnmentionedPeer(declared.spec().settings(), state, inventory, current));
-            clusters.put(name, declared.with(settings));
+            clusters.put(name, Declarations.with(declared, settings));
             SitePair.of(state.settings())
-                    .filter(_ -> ApplyPlan.isThere(state)
+                    .filter(_ -> Declarations.isThere(state)
                             && !SitePair.isIn(declared.spec().settings()))
                     .ifPresent(pair -> notices.add(new InventoryNotice(
                             InventoryNotice.Kind.ADJUSTED,
@@ -185,7 +185,7 @@ final class SitePairs {
     private static ClusterSettings withUnmentionedPeer(
             ClusterSettings declared, ClusterState state, Inventory inventory, Map<ClusterName, ClusterState> current) {
         var pair = SitePair.of(state.settings());
-        if (pair.isEmpty() || !ApplyPlan.isThere(state) || SitePair.isIn(declared) || leaves(state, declared)) {
+        if (pair.isEmpty() || !Declarations.isThere(state) || SitePair.isIn(declared) || leaves(state, declared)) {
             return declared;
         }
         var peer = Optional.ofNullable(current.get(pair.get().peer()));
@@ -221,10 +221,10 @@ final class SitePairs {
         var peer = pair.get().peer();
         var state = current.getOrDefault(name, ClusterState.unknown(name));
         var isWritable = declared.settings().inside().upstream().isEmpty();
-        if (!ApplyPlan.isThere(state)) {
+        if (!Declarations.isThere(state)) {
             return Optional.ofNullable(current.get(peer))
                     .filter(other -> isWritable
-                            && ApplyPlan.isThere(other)
+                            && Declarations.isThere(other)
                             && SiteRecord.of(other.settings()).supersedes(0))
                     .map(_ ->
                             "%s is the writable site, so a new cluster at this site needs pg_upstream".formatted(peer));

@@ -30,13 +30,13 @@ public final class TlsDefaults {
         var clusters = new TreeMap<ClusterName, DeclaredCluster>();
         var notices = new ArrayList<>(inventory.notices());
         inventory.clusters().forEach((name, declared) -> {
-            var present = Optional.ofNullable(current.get(name)).filter(ApplyPlan::isThere);
+            var present = Optional.ofNullable(current.get(name)).filter(Declarations::isThere);
             var settings = declared.spec().settings();
             var tls = settings.value(NamedSetting.TLS)
                     .or(() -> present.map(state -> state.settings().usesTls()))
                     .orElseGet(() -> !isSslOff(settings));
             var decided = with(with(settings, NamedSetting.TLS, tls), NamedSetting.REST_TLS, settings.usesHttps());
-            var next = declared.with(tls && isPoolerPlain(declared) ? withPlainPooler(decided) : decided);
+            var next = Declarations.with(declared, tls && isPoolerPlain(declared) ? withPlainPooler(decided) : decided);
             clusters.put(name, next);
             if (tls) {
                 notices.addAll(exceptions(next));

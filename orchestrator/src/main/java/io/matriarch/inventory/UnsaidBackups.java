@@ -36,7 +36,7 @@ public final class UnsaidBackups {
         var with = new ArrayList<ClusterName>();
         var without = new ArrayList<ClusterName>();
         inventory.clusters().forEach((name, declared) -> {
-            var present = Optional.ofNullable(current.get(name)).filter(ApplyPlan::isThere);
+            var present = Optional.ofNullable(current.get(name)).filter(Declarations::isThere);
             if (!isUnsaid(declared)) {
                 return;
             }
@@ -48,8 +48,10 @@ public final class UnsaidBackups {
             var settings = declared.spec().settings();
             clusters.put(
                     name,
-                    declared.with(settings.withPeriphery(
-                            settings.around().withBackups(Optional.of(DeclaredBackups.LOCAL.spec())))));
+                    Declarations.with(
+                            declared,
+                            settings.withPeriphery(
+                                    settings.around().withBackups(Optional.of(DeclaredBackups.LOCAL.spec())))));
             if (present.isEmpty()) {
                 with.add(name);
             }

@@ -84,7 +84,7 @@ final class UpstreamReader {
     private static DeclaredCluster streamingAs(ClusterSpec owner, DeclaredCluster copy) {
         var role = owner.settings().inside().replicationRole();
         var settings = copy.spec().settings();
-        return copy.with(settings.withInterior(settings.inside().streamingAs(role)));
+        return Declarations.with(copy, settings.withInterior(settings.inside().streamingAs(role)));
     }
 
     static Optional<ClusterSpec> owner(UpstreamSpec upstream, SortedMap<ClusterName, DeclaredCluster> clusters) {
@@ -111,8 +111,11 @@ final class UpstreamReader {
                                 Optional.of(network),
                                 "scram-sha-256"))
                         .toList());
-        return cluster.with(cluster.spec().settings().withInterior(inside.with(access.and(rule))))
-                .with(cluster.spec().instances().stream()
+        var admitting =
+                Declarations.with(cluster, cluster.spec().settings().withInterior(inside.with(access.and(rule))));
+        return Declarations.with(
+                admitting,
+                cluster.spec().instances().stream()
                         .map(instance -> instance.with(instance.own().map(own -> own.and(rule))))
                         .toList());
     }

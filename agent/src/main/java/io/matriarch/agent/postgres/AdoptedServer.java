@@ -41,7 +41,7 @@ public final class AdoptedServer implements AutoCloseable {
      * @throws IOException also if the server is not in the expected role
      */
     public void prepare(boolean primary) throws IOException {
-        if (!server.adopt() || ask(Promoting::acceptsWrites) != primary) {
+        if (!server.adopt() || ask(Sql::acceptsWrites) != primary) {
             throw new IOException("PostgreSQL is not running as a " + (primary ? "primary" : "standby"));
         }
         server.certify();

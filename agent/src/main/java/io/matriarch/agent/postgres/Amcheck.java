@@ -100,7 +100,7 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
         environment.put("PGAPPNAME", APPLICATION);
         environment.put(
                 "PGOPTIONS",
-                AgentSession.SUPERUSER_OPTIONS
+                SuperuserSession.SUPERUSER_OPTIONS
                         + " -c lc_messages=C -c client_connection_check_interval=1s -c session_replication_role=replica -c ignore_checksum_failure=off -c zero_damaged_pages=off"
                         + (programs.major() >= 17 ? " -c transaction_timeout=0" : ""));
         return exitOf(run.directory().commands(NICENESS).run(words, environment, LONGEST, line -> {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param asRoot put before what only root may do
  * @param log what the last change said
  */
-record Apt(Commands commands, List<String> asRoot, Path log) implements PackageManager {
+record Apt(ProgramRunner commands, List<String> asRoot, Path log) implements PackageManager {
 
     private static final Duration QUESTION = Duration.ofSeconds(30);
     private static final Duration DOWNLOAD = Duration.ofMinutes(5);
@@ -37,7 +37,7 @@ record Apt(Commands commands, List<String> asRoot, Path log) implements PackageM
     static Apt of(Path workingDirectory) {
         var account = OsAccount.ofThisProcess();
         return new Apt(
-                new Commands(account, workingDirectory),
+                new ProgramRunner(account, workingDirectory),
                 account.name().equals("root") ? List.of() : List.of("sudo", "-n"),
                 workingDirectory.resolve("apt.log"));
     }

@@ -104,7 +104,7 @@ final class ArchiveComparison {
             boolean isPerHost)
             throws IOException {
         var path = pathOf(archive, history);
-        if (archives && !archive.forks().containsAll(TimelineHistory.of(path).forks())) {
+        if (archives && !archive.forks().containsAll(Timelines.forks(Timelines.of(path)))) {
             var name = TimelineHistory.fileName(history.current());
             if (!UnarchivedWal.offerAgain(data, name)) {
                 files.touch(data.resolve("pg_wal/archive_status").resolve(name + ".ready"));
@@ -148,7 +148,7 @@ final class ArchiveComparison {
     }
 
     private static WalPath pathOf(SystemArchive archive, TimelineHistory history) {
-        return WalPath.to(history.current(), archive.withForks(history.forks()));
+        return WalPath.to(history.current(), archive.withForks(Timelines.forks(history)));
     }
 
     private static List<SystemArchive.StoredBackup> soundOn(WalPath path) {

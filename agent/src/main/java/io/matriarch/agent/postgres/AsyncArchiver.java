@@ -30,7 +30,7 @@ record AsyncArchiver(Home home) {
         }
         ProcessHandle.allProcesses()
                 .filter(process -> {
-                    var title = Processes.title(process.pid());
+                    var title = ServerProcesses.title(process.pid());
                     return title.contains(" --config=" + directory + "/")
                             && title.contains(" archive-push")
                             && !title.contains(" --no-archive-async ");

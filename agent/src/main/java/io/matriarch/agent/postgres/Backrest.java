@@ -27,8 +27,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +37,6 @@ public final class Backrest implements Backups {
     private static final Logger LOG = LoggerFactory.getLogger(Backrest.class);
 
     private static final Duration LONGEST_ARCHIVING = Duration.ofMinutes(1);
-    private static final Pattern PERCENT = Pattern.compile("(?:backup|restore) file .*, (\\d+(?:\\.\\d+)?)%\\)");
 
     private final Home home;
     private final BackrestFiles files;
@@ -250,23 +247,5 @@ public final class Backrest implements Backups {
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("cannot delete the data of the cancelled restore {}: {}", operation, e.toString());
         }
-    }
-
-    /** How much is copied, of 1, by a line such as {@code DETAIL: backup file /data/base/5/1255 (768KB, 3.42%) checksum ...}. */
-    static Optional<Double> share(String line) {
-        var match = PERCENT.matcher(line);
-        return match.find() ? Optional.of(Double.parseDouble(match.group(1)) / 100) : Optional.empty();
-    }
-
-    /** What pgBackRest says went wrong, on one line. */
-    static String errors(Commands.Ran.Exited exited) {
-        if (exited.errors().contains("failed to execute") || exited.code() == 127) {
-            return "pgbackrest is not installed (Debian: apt-get install pgbackrest): nothing is archived";
-        }
-        var said = BackrestInfo.brief((exited.errors().contains("ERROR:") ? exited.errors() : exited.output())
-                .lines()
-                .dropWhile(line -> !line.contains("ERROR:"))
-                .collect(Collectors.joining("\n")));
-        return "pgBackRest: " + (said.isEmpty() ? "exit code " + exited.code() : said);
     }
 }

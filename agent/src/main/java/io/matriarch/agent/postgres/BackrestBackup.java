@@ -39,14 +39,14 @@ final class BackrestBackup {
 
     private final Home home;
     private final BackrestFiles files;
-    private final Commands commands;
+    private final ProgramRunner commands;
     private final BackupStandby standby;
     private final RepositoryRoom room;
 
     BackrestBackup(Home home, OsAccount account, Ticker ticker) {
         this.home = home;
         files = new BackrestFiles(home);
-        commands = new Commands(account, home.directory());
+        commands = new ProgramRunner(account, home.directory());
         standby = new BackupStandby(home, commands, ticker);
         room = new RepositoryRoom(home, DiskSpace::at);
     }
@@ -173,7 +173,10 @@ final class BackrestBackup {
         }
         words.add("backup");
         var ran = commands.run(
-                words, Map.of(), LONGEST_BACKUP, line -> Backrest.share(line).ifPresent(job.share()));
+                words,
+                Map.of(),
+                LONGEST_BACKUP,
+                line -> BackrestInfo.share(line).ifPresent(job.share()));
         var outcome = outcome(ran, "the backup", LONGEST_BACKUP);
         if (outcome instanceof Outcome.Done) {
             LOG.info("completed {} backup of {} in repository {}", job.type().word(), source, job.repository());
@@ -199,7 +202,7 @@ final class BackrestBackup {
     private static Outcome outcome(Commands.Ran ran, String what, Duration timeout) {
         return switch (ran) {
             case Commands.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
-            case Commands.Ran.Exited exited -> new Outcome.Failed(Backrest.errors(exited));
+            case Commands.Ran.Exited exited -> new Outcome.Failed(BackrestInfo.errors(exited));
             case Commands.Ran.TimedOut _ -> new Outcome.TimedOut(what + " took more than " + Durations.text(timeout));
             case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
         };

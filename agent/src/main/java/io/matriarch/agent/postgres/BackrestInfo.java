@@ -34,6 +34,8 @@ final class BackrestInfo {
     private static final int TIMELINE_DIGITS = 8;
     private static final long DEFAULT_SEGMENT_BYTES = 16L << 20;
 
+    private static final Pattern PERCENT = Pattern.compile("(?:backup|restore) file .*, (\\d+(?:\\.\\d+)?)%\\)");
+
     private BackrestInfo() {}
 
     /** @throws IllegalArgumentException when it is no such document */
@@ -159,5 +161,23 @@ final class BackrestInfo {
                         .collect(Collectors.joining(" "))
                         .strip()
                 + (code.find() ? " " + code.group(1) : "");
+    }
+
+    /** What pgBackRest says went wrong, on one line. */
+    static String errors(Commands.Ran.Exited exited) {
+        if (exited.errors().contains("failed to execute") || exited.code() == 127) {
+            return "pgbackrest is not installed (Debian: apt-get install pgbackrest): nothing is archived";
+        }
+        var said = brief((exited.errors().contains("ERROR:") ? exited.errors() : exited.output())
+                .lines()
+                .dropWhile(line -> !line.contains("ERROR:"))
+                .collect(Collectors.joining("\n")));
+        return "pgBackRest: " + (said.isEmpty() ? "exit code " + exited.code() : said);
+    }
+
+    /** How much is copied, of 1, by a line such as {@code DETAIL: backup file /data/base/5/1255 (768KB, 3.42%) checksum ...}. */
+    static Optional<Double> share(String line) {
+        var match = PERCENT.matcher(line);
+        return match.find() ? Optional.of(Double.parseDouble(match.group(1)) / 100) : Optional.empty();
     }
 }

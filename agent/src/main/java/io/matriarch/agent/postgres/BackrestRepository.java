@@ -24,10 +24,10 @@ final class BackrestRepository {
     private final String name;
     private final Path configuration;
     private final ClusterName cluster;
-    private final Commands commands;
+    private final ProgramRunner commands;
     private final SortedMap<String, WalListing> listings = new TreeMap<>();
 
-    BackrestRepository(String name, Path configuration, ClusterName cluster, Commands commands) {
+    BackrestRepository(String name, Path configuration, ClusterName cluster, ProgramRunner commands) {
         this.name = name;
         this.configuration = configuration;
         this.cluster = cluster;
@@ -72,7 +72,7 @@ final class BackrestRepository {
     static String outputOf(Commands.Ran ran) throws IOException {
         return switch (ran) {
             case Commands.Ran.Exited exited when exited.succeeded() -> exited.output();
-            case Commands.Ran.Exited exited -> throw new IOException(Backrest.errors(exited));
+            case Commands.Ran.Exited exited -> throw new IOException(BackrestInfo.errors(exited));
             case Commands.Ran.TimedOut _ -> throw new IOException("the backup repository timed out");
             case Commands.Ran.NotStarted(var why) -> throw new IOException(why);
         };

@@ -28,7 +28,7 @@ final class BackrestRestore {
 
     private final Home home;
     private final ServerFiles files;
-    private final Commands commands;
+    private final ProgramRunner commands;
     private final RestoreSources sources;
     private final DataReplacement replacement;
 
@@ -36,7 +36,7 @@ final class BackrestRestore {
         this.home = home;
         this.sources = sources;
         files = new ServerFiles(account);
-        commands = new Commands(account, home.directory());
+        commands = new ProgramRunner(account, home.directory());
         replacement = new DataReplacement(home.data(), files);
     }
 
@@ -170,7 +170,7 @@ final class BackrestRestore {
             if (timeline.value() > 1) {
                 files.write(
                         fresh.resolve("pg_wal").resolve(TimelineHistory.fileName(timeline)),
-                        leader.history().textOf(timeline));
+                        Timelines.textOf(leader.history(), timeline));
             }
             LOG.info("restored backup {} as a replica", plan.backup().label());
             return new Outcome.Done();
@@ -184,8 +184,10 @@ final class BackrestRestore {
         return repository.read().archives().stream()
                 .filter(archive -> archive.system().equals(leader.system()))
                 .flatMap(archive -> archive.backups().reversed().stream()
-                        .filter(stored -> leader.history()
-                                .passes(stored.timeline(), stored.backup().to()))
+                        .filter(stored -> Timelines.passes(
+                                leader.history(),
+                                stored.timeline(),
+                                stored.backup().to()))
                         .map(stored -> new RestorePlan(
                                 self, repository.name(), stored, WalPath.to(stored.timeline(), archive))))
                 .filter(plan -> plan.problem().isEmpty())

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 record BackupRecovery(
         Home home,
         ServerFiles files,
-        Commands commands,
+        ProgramRunner commands,
         RestoreSources.Source source,
         Restoration restoration,
         Path target,
@@ -126,7 +126,7 @@ record BackupRecovery(
                         source.repository().command(words),
                         Map.of(),
                         LONGEST,
-                        line -> Backrest.share(line).ifPresent(share))),
+                        line -> BackrestInfo.share(line).ifPresent(share))),
                 () -> requireReserve(parent(), reserveBytes));
     }
 
@@ -187,7 +187,7 @@ record BackupRecovery(
                 .max()
                 .orElseThrow();
         files.directory(target.resolve("pg_wal/archive_status"));
-        histories.skipTo(new Timeline(used + 1), TimelineHistory.of(plan.path()));
+        histories.skipTo(new Timeline(used + 1), Timelines.of(plan.path()));
         var replayed = new ReplayedWal(target, plan.archive().segmentBytes());
         var total = (double) Math.max(1, plan.walBytes(restoration.target()));
         endWithThisAgent();
@@ -205,8 +205,7 @@ record BackupRecovery(
         Tablespaces.unlinkDropped(target);
         forgetRecoverySettings();
         var written = histories.read(histories.newest());
-        var history =
-                TimelineHistory.of(WalPath.to(written.current(), plan.archive().withForks(written.forks())));
+        var history = Timelines.of(WalPath.to(written.current(), plan.archive().withForks(Timelines.forks(written))));
         if (!history.equals(written)) {
             histories.replace(history);
         }

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** On the primary: finds the standby whose files a backup copies. */
-record BackupStandby(Home home, Commands commands, Ticker ticker) {
+record BackupStandby(Home home, ProgramRunner commands, Ticker ticker) {
 
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration REMOTE_TIMEOUT = Duration.ofSeconds(15);
@@ -93,7 +93,7 @@ record BackupStandby(Home home, Commands commands, Ticker ticker) {
         words.addAll(List.of(command));
         return switch (commands.run(words, REMOTE_TIMEOUT)) {
             case Commands.Ran.Exited exited when exited.succeeded() -> exited.output();
-            case Commands.Ran.Exited exited -> throw new IOException(Backrest.errors(exited));
+            case Commands.Ran.Exited exited -> throw new IOException(BackrestInfo.errors(exited));
             case Commands.Ran.TimedOut _ -> throw new IOException("its pgBackRest server timed out");
             case Commands.Ran.NotStarted(var why) -> throw new IOException(why);
         };

@@ -19,9 +19,9 @@ final class BaseBackup {
 
     private static final Pattern PROGRESS = Pattern.compile("(\\d+)/(\\d+) kB");
 
-    private final Commands commands;
+    private final ProgramRunner commands;
 
-    BaseBackup(Commands commands) {
+    BaseBackup(ProgramRunner commands) {
         this.commands = commands;
     }
 

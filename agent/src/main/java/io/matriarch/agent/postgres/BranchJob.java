@@ -88,7 +88,7 @@ record BranchJob(JobRun run) {
 
     /** Verifiers stay out of the log and of {@code pg_stat_statements}. */
     private String sessionOptions() {
-        return AgentSession.CATALOG_ONLY
+        return SuperuserSession.CATALOG_ONLY
                 + AgentSession.ofVersionIn(run.directory().data())
                 + " -c log_min_error_statement=panic -c pg_stat_statements.track=none";
     }
@@ -99,7 +99,7 @@ record BranchJob(JobRun run) {
         run.report("open", open.result());
         var rules = "";
         var mustStop = false;
-        try (var control = server.connect(port, Convergence.MAINTENANCE.value(), sessionOptions())) {
+        try (var control = server.connect(port, Sql.MAINTENANCE.value(), sessionOptions())) {
             while (!Thread.currentThread().isInterrupted() && run.host().clock().millis() < open.expiresAtMillis()) {
                 BackupRecovery.requireReserve(
                         run.directory().root(), run.directory().reserveBytes());
@@ -126,7 +126,7 @@ record BranchJob(JobRun run) {
                     mustStop = true;
                     pause = reopens ? AFTER_FAILED_START : Duration.ZERO;
                 }
-                run.host().waiting().sleep(pause);
+                Delay.sleep(run.host().waiting(), pause);
             }
         }
     }

@@ -139,7 +139,7 @@ final class BranchSource implements AutoCloseable {
 
     private List<Optional<Upstream>> candidates() {
         var settings = run.latestSettings();
-        if (settings.delay().isEmpty() && !settings.isNostream()) {
+        if (MemberSettings.delay(settings).isEmpty() && !MemberSettings.isNostream(settings)) {
             return List.of(Optional.empty());
         }
         return settings.members().stream()

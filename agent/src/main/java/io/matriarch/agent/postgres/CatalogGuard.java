@@ -44,7 +44,7 @@ final class CatalogGuard {
 
     private final Home home;
     private final Sql sql;
-    private final Commands commands;
+    private final ProgramRunner commands;
     private final ServerFiles files;
     private final Ticker ticker;
     private final CatalogWork work;
@@ -58,7 +58,7 @@ final class CatalogGuard {
     /** Null until Convergence has run with the present role and settings: a rotated password must not be set back. */
     private volatile @Nullable ServerSettings applied;
 
-    CatalogGuard(Home home, Sql sql, Commands commands, ServerFiles files, Ticker ticker, CatalogWork work) {
+    CatalogGuard(Home home, Sql sql, ProgramRunner commands, ServerFiles files, Ticker ticker, CatalogWork work) {
         this.work = work;
         this.home = home;
         this.sql = sql;

@@ -72,7 +72,7 @@ final class CatalogRepair {
 
     private List<SqlStep> database(Connection connection) throws SQLException {
         var declaredLimit = cluster.databases().stream()
-                .filter(spec -> spec.name().equals(Convergence.MAINTENANCE))
+                .filter(spec -> spec.name().equals(Sql.MAINTENANCE))
                 .mapToInt(DatabaseSpec::connectionLimit)
                 .findFirst()
                 .orElse(-1);
@@ -105,7 +105,7 @@ final class CatalogRepair {
     }
 
     private List<SqlStep> grants(Connection connection) throws SQLException {
-        var steps = new ArrayList<>(login(connection, replicator, Convergence.MAINTENANCE));
+        var steps = new ArrayList<>(login(connection, replicator, Sql.MAINTENANCE));
         steps.addAll(steps(connection, "role " + replicator, """
                 WITH r AS (SELECT * FROM pg_roles WHERE rolname = %s AND current_database() = 'postgres')
                 SELECT format('GRANT EXECUTE ON FUNCTION %%s TO %%I', p.oid::regprocedure, rolname) FROM r, pg_proc p
@@ -117,16 +117,16 @@ final class CatalogRepair {
                 UNION ALL SELECT format('GRANT USAGE ON SCHEMA pg_catalog TO %%I', rolname) FROM r
                     WHERE NOT has_schema_privilege(r.oid, 'pg_catalog', 'USAGE')""".formatted(literal(replicator), FUNCTIONS, RELATIONS)));
         if (cluster.around().metrics().isPresent()) {
-            steps.addAll(login(connection, MetricsSpec.ROLE.name(), Convergence.MAINTENANCE));
+            steps.addAll(login(connection, MetricsSpec.ROLE.name(), Sql.MAINTENANCE));
         }
         return steps;
     }
 
     /** Inside a database in which the pooler looks up passwords. */
     List<SqlStep> passwordLookup(Connection connection, DatabaseName database) throws SQLException {
-        return PasswordLookup.isThere(connection, database, cluster)
+        return PasswordLookupFunction.isThere(connection, database, cluster)
                 ? List.of()
-                : PasswordLookup.plan(database, cluster);
+                : PasswordLookupFunction.plan(database, cluster);
     }
 
     /** Exempts the replication role from libraries and triggers that run at login. The list of libraries is not empty, because pg_dump writes invalid SQL for that. */

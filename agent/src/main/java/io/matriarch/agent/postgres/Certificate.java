@@ -23,10 +23,10 @@ public final class Certificate {
 
     private final Path key;
     private final Path certificate;
-    private final Commands commands;
+    private final ProgramRunner commands;
     private final ServerFiles files;
 
-    Certificate(Home home, Commands commands, ServerFiles files) {
+    Certificate(Home home, ProgramRunner commands, ServerFiles files) {
         key = Pair.of(home).key();
         certificate = Pair.of(home).certificate();
         this.commands = commands;

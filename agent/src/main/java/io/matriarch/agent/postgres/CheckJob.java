@@ -73,7 +73,7 @@ record CheckJob(JobRun run) {
                         "this standby has not yet replayed the creation of amcheck in %s; run the check again later"
                                 .formatted(missing.getFirst()));
             }
-            waiting.sleep(Duration.ofSeconds(1));
+            Delay.sleep(waiting, Duration.ofSeconds(1));
         }
     }
 
@@ -86,7 +86,7 @@ record CheckJob(JobRun run) {
                             .formatted(Amcheck.APPLICATION));
             if (!backends.equals(lowered.getAndSet(backends)) && !backends.isEmpty()) {
                 var commands =
-                        new Commands(run.host().account(), run.directory().root());
+                        new ProgramRunner(run.host().account(), run.directory().root());
                 for (var words : List.of(
                         List.of("renice", Integer.toString(Amcheck.NICENESS), "-p"),
                         List.of("ionice", "-c", "2", "-n", "7", "-p"))) {

@@ -212,7 +212,7 @@ final class Comparison {
                 .substring(Quarantine.TIMELINE_DIGITS);
         var answer = history.keptFor(slot, needed);
         if (!(answer instanceof Sql.Answer.Value<LeaderHistory.Kept>(var kept))) {
-            return now.isMember(leader)
+            return MemberSettings.isMember(now, leader)
                     ? new Fit.CanStream()
                     : new Fit.Unknown(leader.instance() + ": " + answer.problem());
         }
@@ -220,10 +220,10 @@ final class Comparison {
         if (!there && !isArchived(end, theirs.history())) {
             return new Fit.WalRemoved(leader.instance() + " has removed the WAL after " + end);
         }
-        if (kept.slotLost() && now.isMember(leader) && !now.isNostream()) {
+        if (kept.slotLost() && MemberSettings.isMember(now, leader) && !MemberSettings.isNostream(now)) {
             reserve(leader, history, slot);
         }
-        if (!there || now.isNostream()) {
+        if (!there || MemberSettings.isNostream(now)) {
             histories.learn(theirs.history());
         }
         return there ? new Fit.CanStream() : new Fit.InArchive();
@@ -233,13 +233,13 @@ final class Comparison {
         var bytes = inspection.control().segmentBytes();
         var segment = position.value() / bytes;
         return archive.mayHave(
-                WalFiles.fileName(leader.timelineOfSegment(segment, bytes), segment, bytes), settings.get());
+                WalFiles.fileName(Timelines.timelineOfSegment(leader, segment, bytes), segment, bytes), settings.get());
     }
 
     /** So that the leader still has the WAL when it is asked for. */
     void reserveWal(Upstream leader) {
         var now = settings.get();
-        if (now.isMember(leader) && !now.isNostream()) {
+        if (MemberSettings.isMember(now, leader) && !MemberSettings.isNostream(now)) {
             try (var history = historyOf(leader)) {
                 reserve(leader, history, now.instance().slotName());
             }

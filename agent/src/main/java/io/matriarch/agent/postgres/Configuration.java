@@ -439,7 +439,7 @@ record Configuration(
             // Recovery from an archive that has nothing ends where the local WAL ends, and on a new timeline.
             case StartAs.PromotedAtStart() -> values.put("restore_command", "/bin/false");
             case StartAs.Standby _
-            when settings.isNostream() -> {
+            when MemberSettings.isNostream(settings) -> {
                 restoreCommand.ifPresent(command -> values.put("restore_command", command));
                 // Each attempt starts pgBackRest.
                 values.put(
@@ -459,15 +459,17 @@ record Configuration(
                         connection(
                                         upstream,
                                         StandbyName.of(
-                                                settings.isOtherSite(upstream) ? SitePair.LINK : settings.instance(),
+                                                MemberSettings.isOtherSite(settings, upstream)
+                                                        ? SitePair.LINK
+                                                        : settings.instance(),
                                                 upstream.epoch()))
                                 + " dbname=postgres"
                                 + (upstream.onlyAsPrimary() ? " target_session_attrs=primary" : ""));
-                if (settings.isOtherSite(upstream)) {
+                if (MemberSettings.isOtherSite(settings, upstream)) {
                     // Without a slot, the feedback for copies of logical slots would hold back vacuum in all tables.
                     values.put("wal_receiver_create_temp_slot", "on");
                 }
-                if (settings.isMember(upstream)) {
+                if (MemberSettings.isMember(settings, upstream)) {
                     values.put("primary_slot_name", settings.instance().slotName());
                 } else {
                     settings.cluster()
@@ -509,7 +511,7 @@ record Configuration(
         values.add(
                 inherited.isPresent()
                                 && settings.tls().isEmpty()
-                                && settings.isMember(upstream)
+                                && MemberSettings.isMember(settings, upstream)
                                 && !tls().towards(upstream).mode().isEncrypted()
                         ? "sslmode=prefer"
                         : tls().conninfo(upstream));

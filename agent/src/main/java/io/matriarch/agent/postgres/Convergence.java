@@ -29,8 +29,6 @@ import java.util.stream.Stream;
 final class Convergence {
 
     static final Duration PATIENCE = Duration.ofMinutes(5);
-    /** From which all others are made. */
-    static final DatabaseName MAINTENANCE = new DatabaseName("postgres");
 
     /** A standby may be told to lead at any moment, which waits for this. */
     private static final Duration PATIENCE_OF_STANDBY = Duration.ofSeconds(1);
@@ -177,8 +175,8 @@ final class Convergence {
                 creators(spec, cluster),
                 PrivilegeConvergence.read(connection)));
         steps.addAll(DatabaseConvergence.planInside(spec, DatabaseConvergence.readInside(connection)));
-        if (!PasswordLookup.isThere(connection, spec.name(), cluster)) {
-            steps.addAll(PasswordLookup.plan(spec.name(), cluster));
+        if (!PasswordLookupFunction.isThere(connection, spec.name(), cluster)) {
+            steps.addAll(PasswordLookupFunction.plan(spec.name(), cluster));
         }
         return steps;
     }

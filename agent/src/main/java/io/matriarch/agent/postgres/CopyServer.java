@@ -55,7 +55,7 @@ final class CopyServer {
                 directory.data(),
                 directory::data,
                 directory.root().resolve("postgresql.log"),
-                new Processes(directory.data(), host.waiting()),
+                new ServerProcesses(directory.data(), host.waiting()),
                 host.waiting());
         programs = Programs.require(
                 host.home(),
@@ -93,9 +93,9 @@ final class CopyServer {
 
     /** No transaction manager finishes them here, and they would hold their locks for ever. */
     private void rollBackPrepared() throws IOException {
-        try (var server = connect("template1", AgentSession.CATALOG_ONLY)) {
+        try (var server = connect("template1", SuperuserSession.CATALOG_ONLY)) {
             for (var database : server.values(START, "SELECT DISTINCT database FROM pg_prepared_xacts")) {
-                try (var sql = connect(database, AgentSession.CATALOG_ONLY)) {
+                try (var sql = connect(database, SuperuserSession.CATALOG_ONLY)) {
                     for (var id : sql.values(
                             START, "SELECT gid FROM pg_prepared_xacts WHERE database = current_database()")) {
                         sql.values(START, "ROLLBACK PREPARED " + Quoting.literal(id));
@@ -192,7 +192,7 @@ final class CopyServer {
                             local.tls(),
                             false,
                             local.socket(),
-                            database.equals(Convergence.MAINTENANCE.value())
+                            database.equals(Sql.MAINTENANCE.value())
                                     ? List.of(BranchAccess.MAINTENANCE)
                                     : local.fallbacks());
                 },

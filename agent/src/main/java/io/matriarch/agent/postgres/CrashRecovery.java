@@ -18,7 +18,7 @@ final class CrashRecovery {
     private CrashRecovery() {}
 
     /** Appends a shutdown checkpoint to the WAL. After a failure the server can still be started as a standby. */
-    static void run(Path data, Programs programs, Commands commands) {
+    static void run(Path data, Programs programs, ProgramRunner commands) {
         var words = List.of(
                 programs.of("postgres").toString(),
                 "--single",

@@ -19,12 +19,13 @@ final class DataInspection {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final Path data;
-    private final Commands commands;
+    private final ProgramRunner commands;
     private final Rewind rewind;
     private final Function<Optional<Integer>, Programs.Search> programs;
     private volatile @Nullable Known known;
 
-    DataInspection(Path data, Commands commands, Rewind rewind, Function<Optional<Integer>, Programs.Search> programs) {
+    DataInspection(
+            Path data, ProgramRunner commands, Rewind rewind, Function<Optional<Integer>, Programs.Search> programs) {
         this.data = data;
         this.commands = commands;
         this.rewind = rewind;
@@ -33,7 +34,7 @@ final class DataInspection {
 
     /** Of an instance. */
     static DataInspection of(Home home, OsAccount account) {
-        var commands = new Commands(account, home.directory());
+        var commands = new ProgramRunner(account, home.directory());
         return new DataInspection(
                 home.data(),
                 commands,

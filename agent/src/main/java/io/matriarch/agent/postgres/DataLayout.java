@@ -13,10 +13,29 @@ import java.util.TreeMap;
 /** The links and mount points of a data directory, as they are now: an operator can change them at any time. */
 record DataLayout(Path data, ServerFiles files) {
 
+    /** The directories that initdb makes, but for pg_wal. */
+    static final List<String> MADE_BY_INITDB = List.of(
+            "base",
+            "global",
+            "pg_commit_ts",
+            "pg_dynshmem",
+            "pg_logical",
+            "pg_multixact",
+            "pg_notify",
+            "pg_replslot",
+            "pg_serial",
+            "pg_snapshots",
+            "pg_stat",
+            "pg_stat_tmp",
+            "pg_subtrans",
+            "pg_tblspc",
+            "pg_twophase",
+            "pg_xact");
+
     /** What would keep a clone or restore from working, each with its remedy. */
     List<String> problems() throws IOException {
         var problems = new ArrayList<>(obstacle().stream().toList());
-        for (var name : UpgradeLayout.MADE_BY_INITDB) {
+        for (var name : MADE_BY_INITDB) {
             if (Files.isSymbolicLink(data.resolve(name)) && !isEmptyInBackups(name)) {
                 problems.add("%s is a symbolic link, which pg_basebackup skips; move it back and use a tablespace"
                         .formatted(data.resolve(name)));
@@ -36,7 +55,7 @@ record DataLayout(Path data, ServerFiles files) {
         }
         var real = data.toRealPath();
         var isLink = Files.isSymbolicLink(data);
-        if (isLink && DataLocation.isEmpty(real)) {
+        if (isLink && Mounts.isEmpty(real)) {
             return Optional.empty();
         }
         var refused = "clones and restores are refused, because ";
@@ -93,7 +112,7 @@ record DataLayout(Path data, ServerFiles files) {
                 for (var entry : entries) {
                     var name = entry.getFileName().toString();
                     if (!name.equals("pg_wal")
-                            && !UpgradeLayout.MADE_BY_INITDB.contains(name)
+                            && !MADE_BY_INITDB.contains(name)
                             && !entry.toRealPath().startsWith(data.toRealPath())) {
                         links.put(name, entry.toRealPath());
                     }

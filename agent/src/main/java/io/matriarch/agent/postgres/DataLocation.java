@@ -17,12 +17,10 @@ import java.util.Optional;
  */
 public record DataLocation(Home home, Optional<String> problem) {
 
-    private static final String LINK = "pgdata";
-
     /** The data directory of the instance whose own directory that is. */
     public static Path of(Path instance) {
         try {
-            return Files.readSymbolicLink(instance.resolve(LINK));
+            return Files.readSymbolicLink(instance.resolve(Mounts.LINK));
         } catch (IOException noLink) {
             return instance.resolve("data");
         }
@@ -40,16 +38,16 @@ public record DataLocation(Home home, Optional<String> problem) {
             throws IOException {
         var present = of(usual.directory());
         var wanted = declared.orElse(present);
-        var isDeclared = present.equals(wanted) || present.equals(wanted.resolve(LINK));
+        var isDeclared = present.equals(wanted) || present.equals(wanted.resolve(Mounts.LINK));
         // A replacement that was interrupted leaves no data directory, and the data beside it.
-        var hasData = !isEmpty(present) || new DataReplacement(present, new ServerFiles(account)).hasOthers();
+        var hasData = !Mounts.isEmpty(present) || new DataReplacement(present, new ServerFiles(account)).hasOthers();
         if (hasData || (isDeclared && !present.equals(usual.data()))) {
             return new DataLocation(
                     usual.withData(present),
                     Optional.of("pg_data %s is not used: this instance keeps its data in %s".formatted(wanted, present))
                             .filter(_ -> !isDeclared));
         }
-        if (wanted.equals(usual.data()) && !isMountPoint(wanted)) {
+        if (wanted.equals(usual.data()) && !Mounts.isMountPoint(wanted)) {
             return link(usual, wanted);
         }
         try {
@@ -62,7 +60,7 @@ public record DataLocation(Home home, Optional<String> problem) {
     }
 
     private static DataLocation link(Home usual, Path data) throws IOException {
-        var link = usual.directory().resolve(LINK);
+        var link = usual.directory().resolve(Mounts.LINK);
         Files.deleteIfExists(link);
         if (!data.equals(usual.data())) {
             Files.createSymbolicLink(link, data);
@@ -73,11 +71,11 @@ public record DataLocation(Home home, Optional<String> problem) {
 
     /** A data directory is replaced by renaming, which a mount point cannot be: then it is a subdirectory, as PostgreSQL advises. */
     private static Path claim(Path wanted, Path instance, ServerFiles files) throws IOException {
-        if (!isEmpty(wanted)) {
+        if (!Mounts.isEmpty(wanted)) {
             throw new IOException("the directory is not empty");
         }
         files.directory(wanted);
-        var data = files.mayRename(wanted) ? wanted : wanted.resolve(LINK);
+        var data = files.mayRename(wanted) ? wanted : wanted.resolve(Mounts.LINK);
         var owner = data.resolveSibling(data.getFileName() + ".instance");
         try {
             Files.writeString(owner, instance.toString(), StandardOpenOption.CREATE_NEW);
@@ -89,26 +87,5 @@ public record DataLocation(Home home, Optional<String> problem) {
             Files.writeString(owner, instance.toString());
         }
         return data;
-    }
-
-    /** Also a bind mount, which has the device of its parent, and a btrfs subvolume, which is no mount. */
-    static boolean isMountPoint(Path directory) throws IOException {
-        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-            return false;
-        }
-        var real = directory.toRealPath();
-        return Mounts.all().contains(real)
-                || !Files.getAttribute(real, "unix:dev").equals(Files.getAttribute(real.resolve(".."), "unix:dev"));
-    }
-
-    static boolean isEmpty(Path directory) throws IOException {
-        if (!Files.exists(directory)) {
-            return true;
-        }
-        try (var entries = Files.list(directory)) {
-            return entries.allMatch(entry -> entry.endsWith("lost+found")
-                    || entry.endsWith(LINK + ".instance")
-                    || entry.toString().matches(".*\\.reserve(\\.new)?"));
-        }
     }
 }

@@ -23,6 +23,8 @@ final class DataReplacement {
     private static final String UNUSABLE = ".unusable-";
     private static final String BEFORE_RESTORE = ".before-restore-";
 
+    static final String UPGRADE_INFIX = ".upgrade-";
+
     private final Path data;
     private final ServerFiles files;
     private final Tablespaces tablespaces;
@@ -123,8 +125,7 @@ final class DataReplacement {
     /** The data directory; while a major upgrade or an interrupted replacement leaves none, the one that was put aside. */
     Path lastUsed() throws IOException {
         var candidates = new ArrayList<>(List.of(data));
-        for (var infix :
-                List.of(UpgradeDirectories.INFIX + "old-", REPLACED, UpgradeDirectories.INFIX + "rolled-back-")) {
+        for (var infix : List.of(UPGRADE_INFIX + "old-", REPLACED, UPGRADE_INFIX + "rolled-back-")) {
             candidates.addAll(ServerFiles.siblings(data, infix).reversed());
         }
         return candidates.stream().filter(Files::exists).findFirst().orElse(data);
@@ -166,13 +167,7 @@ final class DataReplacement {
     private List<Path> others() throws IOException {
         var others = new ArrayList<Path>();
         for (var infix : List.of(
-                NEW,
-                REPLACED,
-                UNUSABLE,
-                BEFORE_RESTORE,
-                RestoredData.MADE,
-                RestoredData.BEING_MADE,
-                UpgradeDirectories.INFIX)) {
+                NEW, REPLACED, UNUSABLE, BEFORE_RESTORE, RestoredData.MADE, RestoredData.BEING_MADE, UPGRADE_INFIX)) {
             others.addAll(ServerFiles.siblings(data, infix));
         }
         return others;

@@ -144,7 +144,8 @@ final class DiskGuard implements AutoCloseable {
                             : volume.freeBytes() - volume.limits().refuseWrites())
                     .min()
                     .orElse(Long.MAX_VALUE);
-            waiting.sleep(
+            Delay.sleep(
+                    waiting,
                     Duration.ofMillis(Math.clamp(spareBytes / BYTES_PER_MILLI, LEAST_PAUSE_MILLIS, MOST_PAUSE_MILLIS)));
         }
         barrier.lift();
@@ -297,7 +298,7 @@ final class DiskGuard implements AutoCloseable {
         } catch (IOException failed) {
             LOG.warn("the checkpoint that should remove WAL failed: {}", failed.getMessage());
         }
-        waiting.sleep(BETWEEN_CHECKPOINTS);
+        Delay.sleep(waiting, BETWEEN_CHECKPOINTS);
     }
 
     private synchronized void keepOnlyReservesOf(List<DiskVolume> volumes) throws IOException {

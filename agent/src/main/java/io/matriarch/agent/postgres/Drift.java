@@ -58,7 +58,7 @@ final class Drift {
 
     /** Returns why not everything could be compared. */
     private Optional<String> compare(Deadline deadline, boolean withMembers) {
-        var outside = look(Convergence.MAINTENANCE, deadline, connection -> outside(connection, withMembers));
+        var outside = look(Sql.MAINTENANCE, deadline, connection -> outside(connection, withMembers));
         return outside instanceof Sql.Answer.Value<List<DatabaseSpec>>(var databases)
                 ? databases.stream()
                         .flatMap(spec -> inside(spec, deadline).stream())
@@ -69,9 +69,9 @@ final class Drift {
     /** Empty unless a primary has answered for all of them. Nothing is found in a database that is missing or closed. */
     private Optional<List<CatalogObject>> find(List<CatalogObject> wanted, Deadline deadline) {
         var databases = look(
-                        Convergence.MAINTENANCE,
+                        Sql.MAINTENANCE,
                         deadline,
-                        connection -> Promoting.acceptsWrites(connection)
+                        connection -> Sql.acceptsWrites(connection)
                                 ? Sql.values(
                                         connection, "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn")
                                 : List.<String>of())
@@ -86,9 +86,7 @@ final class Drift {
                         .map(name -> databases.contains(name.value()))
                         .orElse(true))
                 .collect(Collectors.groupingBy(
-                        object -> object.database().orElse(Convergence.MAINTENANCE),
-                        LinkedHashMap::new,
-                        Collectors.toList()));
+                        object -> object.database().orElse(Sql.MAINTENANCE), LinkedHashMap::new, Collectors.toList()));
         for (var group : byDatabase.entrySet()) {
             var answer = look(group.getKey(), deadline, connection -> {
                 var some = new ArrayList<CatalogObject>();
@@ -107,7 +105,7 @@ final class Drift {
 
     /** Returns the databases that can be looked into; none on a standby, whose contents are those of its primary. */
     private List<DatabaseSpec> outside(Connection connection, boolean withMembers) throws SQLException {
-        if (!Promoting.acceptsWrites(connection)) {
+        if (!Sql.acceptsWrites(connection)) {
             return List.of();
         }
         if (withMembers) {

@@ -53,7 +53,7 @@ final class FailoverSlots {
                                 !unused.contains(name.strip().replace("\"", "").toLowerCase(Locale.ROOT)))
                         .collect(Collectors.joining(","))
                         .strip());
-        if (settings.isNostream()) {
+        if (MemberSettings.isNostream(settings)) {
             parameters.remove("sync_replication_slots");
         }
     }

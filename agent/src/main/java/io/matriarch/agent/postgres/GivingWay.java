@@ -50,12 +50,12 @@ final class GivingWay {
             SELECT pg_catalog.pg_logical_emit_message(true, 'matriarch', '')""";
 
     private final Postmaster postmaster;
-    private final Processes processes;
+    private final ServerProcesses processes;
     private final Sql sql;
     private final Waiting waiting;
 
     /** @param sql a connection of the superuser whose commits wait for no standby */
-    GivingWay(Postmaster postmaster, Processes processes, Sql sql, Waiting waiting) {
+    GivingWay(Postmaster postmaster, ServerProcesses processes, Sql sql, Waiting waiting) {
         this.postmaster = postmaster;
         this.processes = processes;
         this.sql = sql;
@@ -132,12 +132,12 @@ final class GivingWay {
 
     /** The logging collector, and PostgreSQL 14's statistics collector, are in no view, write no WAL, and ignore SIGTERM. */
     private static boolean isCollector(Processes.Stat process) {
-        var title = Processes.title(process.pid());
+        var title = ServerProcesses.title(process.pid());
         return title.endsWith(": logger") || title.endsWith(": stats collector");
     }
 
     private static boolean isParallelWorker(Processes.Stat process) {
-        return Processes.title(process.pid()).contains(": parallel worker ");
+        return ServerProcesses.title(process.pid()).contains(": parallel worker ");
     }
 
     private Optional<Set<Long>> kept() {

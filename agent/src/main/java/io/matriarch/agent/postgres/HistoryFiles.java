@@ -19,7 +19,7 @@ record HistoryFiles(Path data, ServerFiles files) {
     void learn(TimelineHistory leader) throws IOException {
         for (var number = 2; number <= leader.current().value(); number++) {
             var timeline = new Timeline(number);
-            var text = leader.textOf(timeline);
+            var text = Timelines.textOf(leader, timeline);
             if (!Files.exists(of(timeline)) || (!text.isEmpty() && Files.size(of(timeline)) == 0)) {
                 files.write(of(timeline), text);
             }
@@ -37,7 +37,7 @@ record HistoryFiles(Path data, ServerFiles files) {
             if (!Files.exists(file)) {
                 // A restore probes consecutive numbers in the archive, too.
                 files.touch(statusOf(file, ".ready"));
-                var text = own.textOf(timeline);
+                var text = Timelines.textOf(own, timeline);
                 if (text.isEmpty()) {
                     files.touch(file);
                 } else {
@@ -86,7 +86,7 @@ record HistoryFiles(Path data, ServerFiles files) {
     }
 
     void replace(TimelineHistory history) throws IOException {
-        files.write(of(history.current()), history.textOf(history.current()));
+        files.write(of(history.current()), Timelines.textOf(history, history.current()));
     }
 
     private SortedMap<Timeline, Path> all() throws IOException {

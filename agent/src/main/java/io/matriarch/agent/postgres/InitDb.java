@@ -19,11 +19,11 @@ final class InitDb {
     private static final String SAFE_LOCALE = "C";
     private static final int FIRST_WITH_CHECKSUMS_BY_DEFAULT = 18;
 
-    private final Commands commands;
+    private final ProgramRunner commands;
     private final ServerFiles files;
     private final Path secrets;
 
-    InitDb(Commands commands, ServerFiles files, Path secrets) {
+    InitDb(ProgramRunner commands, ServerFiles files, Path secrets) {
         this.commands = commands;
         this.files = files;
         this.secrets = secrets;

@@ -37,7 +37,8 @@ final class Installation {
     private final ReplicationLogin login;
     private final CheckpointerProof checkpointer = new CheckpointerProof();
 
-    Installation(Home home, OsAccount account, ServerFiles files, Commands commands, DeclaredParameters parameters) {
+    Installation(
+            Home home, OsAccount account, ServerFiles files, ProgramRunner commands, DeclaredParameters parameters) {
         this.home = home;
         this.account = account;
         this.files = files;
@@ -76,7 +77,7 @@ final class Installation {
                 passwordFile(),
                 waitsFor,
                 settings.cluster().around().backups().map(_ -> backrest.archiveCommand(settings)),
-                settings.delay().filter(_ -> delays),
+                MemberSettings.delay(settings).filter(_ -> delays),
                 certificate.files(),
                 settings.cluster().around().backups().map(_ -> backrest.restoreCommand(settings)),
                 inheritedParameters());
@@ -155,7 +156,7 @@ final class Installation {
 
     /** A standby streams: from now on it applies WAL as late as it is declared to. */
     void beginDelay(ServerSettings settings) throws IOException {
-        if (settings.delay().isPresent() && isStandby() && !isDelayed()) {
+        if (MemberSettings.delay(settings).isPresent() && isStandby() && !isDelayed()) {
             configure(settings, configuredRole(), waitsFor(), true);
         }
     }

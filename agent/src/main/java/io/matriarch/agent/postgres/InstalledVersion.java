@@ -37,7 +37,7 @@ final class InstalledVersion {
     private CompletableFuture<Optional<ServerVersion>> answer = CompletableFuture.completedFuture(Optional.empty());
     private int failures;
 
-    InstalledVersion(Supplier<Programs.Search> programs, Commands commands) {
+    InstalledVersion(Supplier<Programs.Search> programs, ProgramRunner commands) {
         this(programs, program -> ask(commands, program), Thread::startVirtualThread);
     }
 
@@ -84,7 +84,7 @@ final class InstalledVersion {
         }
     }
 
-    private static Optional<ServerVersion> ask(Commands commands, Path program) {
+    private static Optional<ServerVersion> ask(ProgramRunner commands, Path program) {
         return commands.run(List.of(program.toString(), "--version"), TIMEOUT) instanceof Commands.Ran.Exited exited
                 ? parse(exited.output())
                 : Optional.empty();

@@ -44,8 +44,8 @@ record JobDirectory(JobHost host, OperationId id) {
         return ServerFiles.socket(root(), PORT);
     }
 
-    Commands commands(int niceness) {
-        return new Commands(host.at(niceness), root()).withShortOutput();
+    ProgramRunner commands(int niceness) {
+        return new ProgramRunner(host.at(niceness), root()).withShortOutput();
     }
 
     long reserveBytes() {
@@ -55,7 +55,7 @@ record JobDirectory(JobHost host, OperationId id) {
     /** Stops its processes and deletes it. No link is followed. */
     void delete() throws IOException {
         Files.deleteIfExists(branchFile());
-        var server = new Processes(data(), host.waiting());
+        var server = new ServerProcesses(data(), host.waiting());
         // Unlike SIGKILL, this lets PostgreSQL release its shared memory.
         server.postmaster().ifPresent(Signal.QUIT::send);
         host.waiting()
@@ -63,7 +63,7 @@ record JobDirectory(JobHost host, OperationId id) {
                         host.waiting().deadline(STOP),
                         Duration.ofMillis(20),
                         () -> server.postmaster().isEmpty());
-        if (!new Processes(root(), host.waiting()).killAll(STOP) || !server.killAll(STOP)) {
+        if (!new ServerProcesses(root(), host.waiting()).killAll(STOP) || !server.killAll(STOP)) {
             throw new IOException("processes are still running in " + root());
         }
         Tablespaces.freeze(data(), false);

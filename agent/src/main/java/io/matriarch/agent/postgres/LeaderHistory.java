@@ -50,7 +50,7 @@ final class LeaderHistory implements AutoCloseable {
                 settings.get().cluster().inside().replicationRole().value(),
                 login.password(settings.get()),
                 Optional.empty(),
-                AgentSession.OPTIONS + AgentSession.CATALOG_ONLY,
+                AgentSession.OPTIONS + SuperuserSession.CATALOG_ONLY,
                 tls,
                 true,
                 Optional.empty(),

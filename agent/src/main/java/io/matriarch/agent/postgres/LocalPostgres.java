@@ -61,9 +61,9 @@ public final class LocalPostgres implements PostgresServer {
     private final ServerFiles files;
     private final Installation installation;
 
-    private final Processes processes;
+    private final ServerProcesses processes;
     private final Postmaster postmaster;
-    private final Commands commands;
+    private final ProgramRunner commands;
     private final Rewind rewind;
     private final DataInspection inspection;
     private final Provisioning provisioning;
@@ -126,7 +126,7 @@ public final class LocalPostgres implements PostgresServer {
         waiting = new Waiting(ticker, pause);
         files = new ServerFiles(account);
         quarantineDue = waiting.deadline(Duration.ZERO);
-        commands = new Commands(account, home.directory());
+        commands = new ProgramRunner(account, home.directory());
         working = new Sql(() -> superuser(), ticker);
         catalog = new CatalogWork(clock);
         differences = new DriftWatch(working, this::insideOf, ticker);
@@ -139,7 +139,7 @@ public final class LocalPostgres implements PostgresServer {
                 home, files, check, new Libraries(working), () -> programs(inspection.version()));
         installation = new Installation(home, account, files, commands, parameters);
         installed = new InstalledVersion(() -> programs(inspection.version()), commands);
-        processes = new Processes(home.data(), waiting);
+        processes = new ServerProcesses(home.data(), waiting);
         log = new ServerLog(home.data(), installation.log());
         slots = new UserSlots(home, files, installation, ticker);
         postmaster = new Postmaster(
@@ -461,7 +461,7 @@ public final class LocalPostgres implements PostgresServer {
                         .running()
                         .map(processes::childrenOf)
                         .orElse(List.of())
-                        .forEach(Processes::kill);
+                        .forEach(ServerProcesses::kill);
                 return postmaster.kill();
             }
             return new Shutdown(postmaster, processes, this::isShutDownOnDisk, waiting)
@@ -667,7 +667,7 @@ public final class LocalPostgres implements PostgresServer {
         var moreToCome = programs(inspection.version()) instanceof Programs.Search.Found(var programs)
                 && extensions.mayCome(settings.cluster().extensions(), programs);
         var access = access().follow(settings);
-        var primary = working.ask(ANSWER, Promoting::acceptsWrites);
+        var primary = working.ask(ANSWER, Sql::acceptsWrites);
         if (!(primary instanceof Sql.Answer.Value<Boolean>(var writes))) {
             return new Outcome.Failed(primary.problem());
         }
@@ -773,8 +773,7 @@ public final class LocalPostgres implements PostgresServer {
     private void changeSuperuserPassword(ServerSettings fresh) {
         var statement = "ALTER ROLE " + Configuration.SUPERUSER + " PASSWORD "
                 + Quoting.literal(ScramVerifier.of(fresh.postgresPassword().value()));
-        var answer = working.ask(
-                ANSWER, connection -> Promoting.acceptsWrites(connection) && execute(connection, statement));
+        var answer = working.ask(ANSWER, connection -> Sql.acceptsWrites(connection) && execute(connection, statement));
         if (answer.toOptional().isEmpty() && postmaster.running().isPresent()) {
             LOG.warn("cannot change the superuser's password: {}", answer.problem());
         }

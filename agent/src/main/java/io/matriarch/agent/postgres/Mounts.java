@@ -20,6 +20,8 @@ record Mounts(Home home, ServerFiles files) {
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
+    static final String LINK = "pgdata";
+
     /** Bind mounts too. */
     static List<Path> all() throws IOException {
         var points = new ArrayList<Path>();
@@ -68,10 +70,7 @@ record Mounts(Home home, ServerFiles files) {
             var fields = line.split("\t", -1);
             var directory = Path.of(fields[0]);
             var isUsed = directory.equals(home.data()) || Files.exists(directory, LinkOption.NOFOLLOW_LINKS);
-            if (fields.length == 2
-                    && isUsed
-                    && DataLocation.isEmpty(directory)
-                    && !all().contains(Path.of(fields[1]))) {
+            if (fields.length == 2 && isUsed && isEmpty(directory) && !all().contains(Path.of(fields[1]))) {
                 throw new IOException("%s was on %s, which is not mounted; mount it, or delete %s to go on without it"
                         .formatted(directory, fields[1], file()));
             }
@@ -80,5 +79,26 @@ record Mounts(Home home, ServerFiles files) {
 
     void forget() throws IOException {
         Files.deleteIfExists(file());
+    }
+
+    static boolean isEmpty(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            return true;
+        }
+        try (var entries = Files.list(directory)) {
+            return entries.allMatch(entry -> entry.endsWith("lost+found")
+                    || entry.endsWith(LINK + ".instance")
+                    || entry.toString().matches(".*\\.reserve(\\.new)?"));
+        }
+    }
+
+    /** Also a bind mount, which has the device of its parent, and a btrfs subvolume, which is no mount. */
+    static boolean isMountPoint(Path directory) throws IOException {
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            return false;
+        }
+        var real = directory.toRealPath();
+        return all().contains(real)
+                || !Files.getAttribute(real, "unix:dev").equals(Files.getAttribute(real.resolve(".."), "unix:dev"));
     }
 }

@@ -28,10 +28,10 @@ final class ParameterCheck {
 
     private final Path directory;
     private final ServerFiles files;
-    private final Commands commands;
+    private final ProgramRunner commands;
 
     /** @param directory where a file may lie for a moment */
-    ParameterCheck(Path directory, ServerFiles files, Commands commands) {
+    ParameterCheck(Path directory, ServerFiles files, ProgramRunner commands) {
         this.directory = directory;
         this.files = files;
         this.commands = commands;

@@ -34,7 +34,7 @@ final class Postmaster {
     private final Path data;
     private final Supplier<Path> spelledData;
     private final Path log;
-    private final Processes processes;
+    private final ServerProcesses processes;
     private final Waiting waiting;
     private final CopyOnWriteArrayList<Runnable> exitListeners = new CopyOnWriteArrayList<>();
     private final AtomicLong fences = new AtomicLong();
@@ -42,7 +42,12 @@ final class Postmaster {
     private volatile Processes.@Nullable Stat main;
 
     Postmaster(
-            OsAccount account, Path data, Supplier<Path> spelledData, Path log, Processes processes, Waiting waiting) {
+            OsAccount account,
+            Path data,
+            Supplier<Path> spelledData,
+            Path log,
+            ServerProcesses processes,
+            Waiting waiting) {
         this.account = account;
         this.data = data;
         this.spelledData = spelledData;

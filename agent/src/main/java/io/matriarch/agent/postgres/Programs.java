@@ -130,7 +130,7 @@ record Programs(Path directory, int major) {
 
     /** {@code postgres --version} says "postgres (PostgreSQL) 15.4 (Debian ...)". */
     private static Optional<Integer> askedVersion(Path bin) {
-        var commands = new Commands(OsAccount.ofThisProcess(), Path.of("/"));
+        var commands = new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"));
         var ran = commands.run(List.of(bin.resolve("postgres").toString(), "--version"), Duration.ofSeconds(10));
         if (ran instanceof Commands.Ran.Exited exited) {
             var match = Pattern.compile("\\(PostgreSQL\\) (\\d+)").matcher(exited.output());

@@ -5,8 +5,6 @@ import io.matriarch.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +30,7 @@ final class Promoting {
     private final ServerFiles files;
     private final Installation installation;
     private final Postmaster postmaster;
-    private final Processes processes;
+    private final ServerProcesses processes;
     private final Sql sql;
     private final Waiting waiting;
     private boolean taken;
@@ -43,7 +41,7 @@ final class Promoting {
             ServerFiles files,
             Installation installation,
             Postmaster postmaster,
-            Processes processes,
+            ServerProcesses processes,
             Sql sql,
             Waiting waiting) {
         this.order = data.resolve("promote");
@@ -93,7 +91,7 @@ final class Promoting {
             }
             return false;
         }
-        return sql.ask(deadline.leftOrAtLeast(BETWEEN_LOOKS), Promoting::acceptsWrites)
+        return sql.ask(deadline.leftOrAtLeast(BETWEEN_LOOKS), Sql::acceptsWrites)
                 .toOptional()
                 .orElse(false);
     }
@@ -103,13 +101,6 @@ final class Promoting {
         if (!taken && !Files.exists(order)) {
             taken = true;
             postmaster.running().flatMap(processes::recovery).ifPresent(Signal.HUP::send);
-        }
-    }
-
-    static boolean acceptsWrites(Connection connection) throws SQLException {
-        try (var statement = connection.createStatement();
-                var row = statement.executeQuery("SELECT NOT pg_catalog.pg_is_in_recovery()")) {
-            return row.next() && row.getBoolean(1);
         }
     }
 }

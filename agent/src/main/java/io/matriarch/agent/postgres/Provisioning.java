@@ -31,7 +31,7 @@ final class Provisioning {
 
     private final Home home;
     private final ServerFiles files;
-    private final Commands commands;
+    private final ProgramRunner commands;
     private final Installation installation;
     private final DataInspection inspection;
     private final Comparison comparison;
@@ -57,7 +57,7 @@ final class Provisioning {
         this.comparison = comparison;
         this.clock = clock;
         files = new ServerFiles(account);
-        commands = new Commands(account, home.directory());
+        commands = new ProgramRunner(account, home.directory());
         replacement = new DataReplacement(home.data(), files);
         restore = new BackrestRestore(
                 home, account, new RestoreSources(new Repositories(home, account, Ticker.system()), inspection));
@@ -154,8 +154,8 @@ final class Provisioning {
 
     /** A standby cluster is a copy of its upstream. Two sites are not: only one of them is writable, so they may share a stanza. */
     private void identify(ServerSettings settings, Upstream source, Path fresh) throws IOException {
-        if (settings.isMember(source)
-                || (settings.isOtherSite(source) && owner.read().isEmpty())) {
+        if (MemberSettings.isMember(settings, source)
+                || (MemberSettings.isOtherSite(settings, source) && owner.read().isEmpty())) {
             owner.inherit(fresh, settings.instance().cluster());
         } else {
             owner.renewIfAbsent();
@@ -181,7 +181,7 @@ final class Provisioning {
         backupWasTried = true;
         Optional<String> id;
         try (var history = comparison.historyOf(source)) {
-            id = settings.isMember(source) || settings.isOtherSite(source)
+            id = MemberSettings.isMember(settings, source) || MemberSettings.isOtherSite(settings, source)
                     ? history.ownerId(settings.instance().cluster())
                     : Optional.of(OwnerId.ORIGINAL);
         }

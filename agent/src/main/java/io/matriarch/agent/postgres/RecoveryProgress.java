@@ -10,11 +10,11 @@ final class RecoveryProgress {
     private static final Duration BETWEEN_SAMPLES = Duration.ofMillis(10);
 
     private final Postmaster postmaster;
-    private final Processes processes;
+    private final ServerProcesses processes;
     private final Waiting waiting;
     private volatile List<String> last = List.of();
 
-    RecoveryProgress(Postmaster postmaster, Processes processes, Waiting waiting) {
+    RecoveryProgress(Postmaster postmaster, ServerProcesses processes, Waiting waiting) {
         this.postmaster = postmaster;
         this.processes = processes;
         this.waiting = waiting;
@@ -34,7 +34,7 @@ final class RecoveryProgress {
     /** Process titles end with the segment that is applied, and with the position that was received. */
     private List<String> positions() {
         return postmaster.running().map(processes::childrenOf).orElse(List.of()).stream()
-                .map(child -> Processes.title(child.pid()))
+                .map(child -> ServerProcesses.title(child.pid()))
                 .filter(title -> title.matches(".*: (startup .*[0-9A-F]{24}|walreceiver +streaming .*)"))
                 .map(title -> title.substring(title.lastIndexOf(' ') + 1))
                 .sorted()
@@ -49,7 +49,7 @@ final class RecoveryProgress {
                         waiting.deadline(SAMPLING),
                         BETWEEN_SAMPLES,
                         () -> Processes.alive(startup)
-                                .filter(Processes.Stat::isBusy)
+                                .filter(ServerProcesses::isBusy)
                                 .isEmpty()))
                 .isPresent();
     }

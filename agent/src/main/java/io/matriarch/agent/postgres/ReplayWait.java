@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Drives the replay of a standby that is about to be promoted: ends a pause, a delay and recovery conflicts, and waits for a position. */
-record ReplayWait(Sql sql, Installation installation, Postmaster postmaster, Processes processes, Waiting waiting) {
+record ReplayWait(
+        Sql sql, Installation installation, Postmaster postmaster, ServerProcesses processes, Waiting waiting) {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayWait.class);
     private static final String REASON = "the promotion waits for WAL replay";
 

@@ -44,7 +44,7 @@ final class Repositories {
     private final Home home;
     private final BackrestFiles backrest;
     private final ServerFiles files;
-    private final Commands commands;
+    private final ProgramRunner commands;
     private final Ticker ticker;
     private final Map<String, BackrestRepository> opened = new ConcurrentHashMap<>();
     private final Map<BackrestRepository, FutureTask<Catalog.Repository>> overdue = new ConcurrentHashMap<>();
@@ -54,7 +54,7 @@ final class Repositories {
         this.ticker = ticker;
         backrest = new BackrestFiles(home);
         files = new ServerFiles(account);
-        commands = new Commands(account, home.directory());
+        commands = new ProgramRunner(account, home.directory());
     }
 
     List<BackrestRepository> declared(ClusterName cluster) throws IOException {

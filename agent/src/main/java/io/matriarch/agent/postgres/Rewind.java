@@ -21,12 +21,12 @@ final class Rewind {
     private static final List<String> SOURCE_UNREACHABLE =
             List.of("connection to server", "server closed the connection", "could not receive data from server");
 
-    private final Commands commands;
+    private final ProgramRunner commands;
     private final ServerFiles files;
     private final Path data;
     private final Path marker;
 
-    Rewind(Commands commands, ServerFiles files, Path data) {
+    Rewind(ProgramRunner commands, ServerFiles files, Path data) {
         this.commands = commands;
         this.files = files;
         this.data = data;

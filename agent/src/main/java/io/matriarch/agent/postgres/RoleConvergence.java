@@ -101,7 +101,7 @@ final class RoleConvergence {
     /** Functions of a rewind that the replication role may not call. */
     static List<String> withheld(Connection connection, RoleName replicator) throws SQLException {
         var withheld = new ArrayList<String>();
-        if (!Sql.values(connection, "SELECT pg_catalog.current_database()").contains(Convergence.MAINTENANCE.value())) {
+        if (!Sql.values(connection, "SELECT pg_catalog.current_database()").contains(Sql.MAINTENANCE.value())) {
             // A grant in template1 would be copied to every new database.
             return withheld;
         }

@@ -49,7 +49,7 @@ final class ServerFiles {
         var parent = directory.getParent();
         return parent != null
                 && !Files.isSymbolicLink(directory)
-                && !DataLocation.isMountPoint(directory)
+                && !Mounts.isMountPoint(directory)
                 && (account.prefix().isEmpty()
                         ? Files.isWritable(parent)
                         : Files.getOwner(parent).getName().equals(account.name()));

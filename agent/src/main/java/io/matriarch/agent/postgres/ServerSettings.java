@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Member;
@@ -12,9 +11,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.ClusterSettings;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -100,24 +97,6 @@ public record ServerSettings(
                 baselines,
                 former,
                 Optional.empty());
-    }
-
-    /** By how much it applies WAL later than it gets it; empty where it does so at once. */
-    Optional<Duration> delay() {
-        return Member.delay(instance, members, cluster);
-    }
-
-    boolean isNostream() {
-        return Member.isNostream(instance, members);
-    }
-
-    boolean isOtherSite(Upstream server) {
-        return !isMember(server) && SitePair.isIn(cluster);
-    }
-
-    /** Whether that is a member of the cluster. Elsewhere nothing is left behind, such as a slot that keeps WAL for ever. */
-    boolean isMember(Upstream server) {
-        return members.stream().anyMatch(member -> member.instance().value().equals(server.instance()));
     }
 
     /** Of a cluster whose backups need no secrets. */

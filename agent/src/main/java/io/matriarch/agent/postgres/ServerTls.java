@@ -111,13 +111,13 @@ record ServerTls(ServerSettings settings, Path secrets) {
                 .filter(tls -> tls.mode() == Mode.REQUIRED)
                 .filter(tls -> tls.offerOf(settings.instance()) == Offer.PENDING
                         || (role instanceof StartAs.Standby(var upstream, var _)
-                                && settings.isMember(upstream)
+                                && MemberSettings.isMember(settings, upstream)
                                 && tls.offerOf(InstanceId.parse(upstream.instance())) == Offer.PENDING))
                 .isPresent();
     }
 
     Client towards(Upstream server) {
-        if (settings.isMember(server)) {
+        if (MemberSettings.isMember(settings, server)) {
             var member = InstanceId.parse(server.instance());
             var issued = settings.tls().map(tls -> tls.towards(member)).orElse(SslMode.DISABLE);
             var ownRoots = settings.cluster()
@@ -143,7 +143,8 @@ record ServerTls(ServerSettings settings, Path secrets) {
     String conninfo(Upstream server) {
         var client = towards(server);
         var mode = "sslmode=" + client.mode().word();
-        if (client.mode() == SslMode.DISABLE || (client.mode() == SslMode.PREFER && !settings.isMember(server))) {
+        if (client.mode() == SslMode.DISABLE
+                || (client.mode() == SslMode.PREFER && !MemberSettings.isMember(settings, server))) {
             return mode;
         }
         var none = secrets.resolve("none");

@@ -38,12 +38,12 @@ final class Shutdown {
     private static final List<String> LAST_TO_WORK = List.of(": checkpointer", ": walsender ", ": archiver");
 
     private final Postmaster postmaster;
-    private final Processes processes;
+    private final ServerProcesses processes;
     private final BooleanSupplier cleanOnDisk;
     private final Waiting waiting;
 
     /** @param cleanOnDisk whether pg_control says that the shutdown's checkpoint has been written */
-    Shutdown(Postmaster postmaster, Processes processes, BooleanSupplier cleanOnDisk, Waiting waiting) {
+    Shutdown(Postmaster postmaster, ServerProcesses processes, BooleanSupplier cleanOnDisk, Waiting waiting) {
         this.postmaster = postmaster;
         this.processes = processes;
         this.cleanOnDisk = cleanOnDisk;
@@ -105,7 +105,7 @@ final class Shutdown {
 
     private static boolean doNothing(List<Processes.Stat> some) {
         return some.stream()
-                .map(process -> Processes.title(process.pid()))
+                .map(process -> ServerProcesses.title(process.pid()))
                 .noneMatch(title -> LAST_TO_WORK.stream().anyMatch(title::contains));
     }
 
@@ -124,7 +124,7 @@ final class Shutdown {
 
     private List<Processes.Stat> titled(String part) {
         return children().stream()
-                .filter(process -> Processes.title(process.pid()).contains(part))
+                .filter(process -> ServerProcesses.title(process.pid()).contains(part))
                 .toList();
     }
 

@@ -52,7 +52,7 @@ record SiteAdvert(
                                 .filter(self ->
                                         self.mayLead() && !self.patroni().nofailover())
                                 .isPresent(),
-                        settings.delay().isPresent()));
+                        MemberSettings.delay(settings).isPresent()));
     }
 
     private static String digest(PoolerSpec pooler, ServerSettings settings) {

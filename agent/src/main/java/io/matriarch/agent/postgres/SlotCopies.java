@@ -71,7 +71,7 @@ final class SlotCopies implements AutoCloseable {
         this.home = home;
         this.settings = settings;
         this.ledger = ledger;
-        fromOtherSite = settings.isOtherSite(upstream);
+        fromOtherSite = MemberSettings.isOtherSite(settings, upstream);
         this.ticker = ticker;
         failoverSlots = new FailoverSlots(ticker);
         source = new Sql(() -> Sql.Target.replicator(home, settings, upstream), ticker);
@@ -111,9 +111,7 @@ final class SlotCopies implements AutoCloseable {
         // During a switch the upstream can be any member of the other site, also one that has no copies.
         if (managed
                 && (!fromOtherSite
-                        || source.ask(ANSWER, Promoting::acceptsWrites)
-                                .toOptional()
-                                .orElse(false))) {
+                        || source.ask(ANSWER, Sql::acceptsWrites).toOptional().orElse(false))) {
             warnings.addAll(dropLeftovers(here, originals));
         }
         var feedback = holdsCatalog(all) && feedbackDue.hasPassed();
@@ -121,7 +119,7 @@ final class SlotCopies implements AutoCloseable {
         var isDemoted = fromOtherSite
                 && !feedback
                 && !safeFrom.isEmpty()
-                && source.ask(ANSWER, Promoting::acceptsWrites).toOptional().equals(Optional.of(false));
+                && source.ask(ANSWER, Sql::acceptsWrites).toOptional().equals(Optional.of(false));
         var fetched = new TreeMap<String, byte[]>();
         var ready = new ArrayList<String>();
         var unready = new TreeMap<String, String>();
@@ -168,14 +166,14 @@ final class SlotCopies implements AutoCloseable {
                         || Member.of(settings.instance(), settings.members())
                                 .flatMap(self -> self.patroni().replicatefrom())
                                 .isPresent())
-                && source.ask(ANSWER, Promoting::acceptsWrites).toOptional().equals(Optional.of(false));
+                && source.ask(ANSWER, Sql::acceptsWrites).toOptional().equals(Optional.of(false));
         return here.slots().values().stream()
                 .filter(slot -> slot.synced() && !slot.invalid() && (cascades || !here.syncsItself()))
                 .map(slot ->
                         "replication slot %s retains WAL, and only sync_replication_slots can advance or drop it; %s"
                                 .formatted(
                                         slot.name(),
-                                        cascades || settings.isNostream()
+                                        cascades || MemberSettings.isNostream(settings)
                                                 ? "that needs a stream from the primary, so run `matriarch reinit`"
                                                 : "turn that on, or run `matriarch reinit`"))
                 .toList();

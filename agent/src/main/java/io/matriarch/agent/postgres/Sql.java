@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
@@ -46,6 +47,9 @@ final class Sql implements AutoCloseable {
 
     private static final String TEMPLATE = "template1";
 
+    /** From which all others are made. */
+    static final DatabaseName MAINTENANCE = new DatabaseName("postgres");
+
     private final Supplier<Target> target;
     private final Ticker ticker;
     private final ReentrantLock lock = new ReentrantLock();
@@ -88,12 +92,12 @@ final class Sql implements AutoCloseable {
             settings.cluster()
                     .databases()
                     .forEach(spec -> fallbacks.add(spec.name().value()));
-            return local(home, settings, Convergence.MAINTENANCE.value(), AgentSession.CATALOG_ONLY, fallbacks);
+            return local(home, settings, MAINTENANCE.value(), SuperuserSession.CATALOG_ONLY, fallbacks);
         }
 
         /** The same into a database, for its catalog. */
         static Target catalogOf(Home home, ServerSettings settings, String database) {
-            return local(home, settings, database, AgentSession.CATALOG_ONLY, List.of());
+            return local(home, settings, database, SuperuserSession.CATALOG_ONLY, List.of());
         }
 
         /** The same into a database, with its search_path. */
@@ -110,11 +114,11 @@ final class Sql implements AutoCloseable {
                     Configuration.SUPERUSER,
                     settings.postgresPassword(),
                     Optional.empty(),
-                    AgentSession.SUPERUSER_OPTIONS + options,
+                    SuperuserSession.SUPERUSER_OPTIONS + options,
                     ServerTls.Client.PLAIN,
                     false,
                     Optional.of(socket),
-                    database.equals(TEMPLATE) ? List.of(Convergence.MAINTENANCE.value()) : List.of());
+                    database.equals(TEMPLATE) ? List.of(MAINTENANCE.value()) : List.of());
         }
 
         /** An ordinary session on another member, as the replication role. */
@@ -126,7 +130,7 @@ final class Sql implements AutoCloseable {
                     settings.cluster().inside().replicationRole().value(),
                     settings.replicationPassword(),
                     Optional.empty(),
-                    AgentSession.OPTIONS + AgentSession.CATALOG_ONLY,
+                    AgentSession.OPTIONS + SuperuserSession.CATALOG_ONLY,
                     new ServerTls(settings, home.secrets()).towards(member),
                     false,
                     Optional.empty(),
@@ -143,7 +147,7 @@ final class Sql implements AutoCloseable {
                     Configuration.SUPERUSER,
                     settings.postgresPassword(),
                     Optional.of(settings.address()),
-                    AgentSession.SUPERUSER_OPTIONS + AgentSession.ofVersionIn(home.data()) + options,
+                    SuperuserSession.SUPERUSER_OPTIONS + AgentSession.ofVersionIn(home.data()) + options,
                     ServerTls.Client.PLAIN,
                     false,
                     Optional.of(ServerFiles.socket(home.sockets(), port)),
@@ -353,7 +357,7 @@ final class Sql implements AutoCloseable {
         var url = "jdbc:postgresql://" + host.inUrl() + ":" + target.port() + "/" + database;
         var connection = DriverManager.getConnection(url, properties);
         try {
-            AgentSession.complete(connection, target.options());
+            SuperuserSession.complete(connection, target.options());
             return connection;
         } catch (SQLException failed) {
             abort(connection);
@@ -415,5 +419,12 @@ final class Sql implements AutoCloseable {
             var unused = pending.thenAccept(Sql::abort);
         }
         forget();
+    }
+
+    static boolean acceptsWrites(Connection connection) throws SQLException {
+        try (var statement = connection.createStatement();
+                var row = statement.executeQuery("SELECT NOT pg_catalog.pg_is_in_recovery()")) {
+            return row.next() && row.getBoolean(1);
+        }
     }
 }

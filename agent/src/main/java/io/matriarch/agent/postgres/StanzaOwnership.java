@@ -164,7 +164,7 @@ final class StanzaOwnership {
         if (listed.problem().isPresent()) {
             throw new IOException(listed.problem().get());
         }
-        var ours = histories.read(histories.newest()).forks();
+        var ours = Timelines.forks(histories.read(histories.newest()));
         var clash = listed.archives().stream()
                 .filter(archive -> inspection.system().equals(Optional.of(archive.system())))
                 .flatMap(archive -> archive.forks().stream())

@@ -2,14 +2,10 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.backup.SystemArchive;
-import io.matriarch.recovery.internal.WalPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Through which timelines a server came to the one it is on.
@@ -64,67 +60,11 @@ public record TimelineHistory(List<Ancestor> ancestors, Timeline current) {
     /** The timeline whose history a file of that name holds; empty for any other name. */
     public static Optional<Timeline> timelineOf(String fileName) {
         var name = FILE_NAME.matcher(fileName);
-        return name.matches() ? timelineOfHex(name.group(1)) : Optional.empty();
-    }
-
-    /** The eight digits with which the names in pg_wal begin; empty if they are out of range, as in a stray file. */
-    static Optional<Timeline> timelineOfHex(String digits) {
-        return Optional.of(Integer.parseUnsignedInt(digits, 16))
-                .filter(number -> number > 0)
-                .map(Timeline::new);
-    }
-
-    /** Whether the way to the current timeline leads past that position of another, or of itself. */
-    boolean passes(Timeline timeline, Lsn position) {
-        return timeline.equals(current)
-                || ancestors.stream()
-                        .anyMatch(ancestor -> ancestor.timeline().equals(timeline)
-                                && ancestor.leftAt().isAtLeast(position));
-    }
-
-    /** The timeline whose file has that WAL segment: the newest that begins before the segment ends. */
-    Timeline timelineOfSegment(long segment, long segmentBytes) {
-        return ancestors.stream()
-                .filter(ancestor -> ancestor.leftAt().value() / segmentBytes > segment)
-                .map(Ancestor::timeline)
-                .findFirst()
-                .orElse(current);
-    }
-
-    /** The text of the history file of {@code timeline}; empty for a number that is not on the way to the current one. */
-    String textOf(Timeline timeline) {
-        if (!timeline.equals(current)
-                && ancestors.stream().noneMatch(ancestor -> ancestor.timeline().equals(timeline))) {
-            return "";
-        }
-        return ancestors.stream()
-                .filter(ancestor -> ancestor.timeline().compareTo(timeline) < 0)
-                .map(ancestor ->
-                        ancestor.timeline().value() + "\t" + ancestor.leftAt() + "\tno recovery target specified\n")
-                .collect(Collectors.joining());
+        return name.matches() ? Timelines.timelineOfHex(name.group(1)) : Optional.empty();
     }
 
     /** Where the current timeline begins: 0/0 for the first. */
     public Lsn begin() {
         return ancestors.isEmpty() ? Lsn.ZERO : ancestors.getLast().leftAt();
-    }
-
-    List<SystemArchive.Fork> forks() {
-        return IntStream.range(0, ancestors.size())
-                .mapToObj(i -> new SystemArchive.Fork(
-                        i + 1 < ancestors.size() ? ancestors.get(i + 1).timeline() : current,
-                        ancestors.get(i).timeline(),
-                        ancestors.get(i).leftAt()))
-                .toList();
-    }
-
-    static TimelineHistory of(WalPath path) {
-        var steps = path.steps();
-        return new TimelineHistory(
-                IntStream.range(1, steps.size())
-                        .mapToObj(i -> new Ancestor(
-                                steps.get(i - 1).timeline(), steps.get(i).begin()))
-                        .toList(),
-                path.timeline());
     }
 }

@@ -16,8 +16,6 @@ import java.util.regex.Pattern;
  */
 final class UpgradeDirectories {
 
-    static final String INFIX = ".upgrade-";
-
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
     /** Top-level files that belong to one data directory or one run of its server. */
@@ -84,13 +82,14 @@ final class UpgradeDirectories {
     }
 
     private Path sibling(String what) {
-        return data.resolveSibling(data.getFileName() + INFIX + what + "-" + upgrade);
+        return data.resolveSibling(data.getFileName() + DataReplacement.UPGRADE_INFIX + what + "-" + upgrade);
     }
 
     /** Whether a new data directory waits beside that one for pg_upgrade. */
     static boolean isRehearsed(Path data) {
         try {
-            return !ServerFiles.siblings(data, INFIX + "new-").isEmpty();
+            return !ServerFiles.siblings(data, DataReplacement.UPGRADE_INFIX + "new-")
+                    .isEmpty();
         } catch (IOException unreadable) {
             return false;
         }
@@ -110,7 +109,7 @@ final class UpgradeDirectories {
     /** Programs of an agent that was killed, and the servers that they have started. */
     void endPrograms() throws IOException {
         for (var directory : List.of(work(), old(), fresh(), scratch())) {
-            if (Files.exists(directory) && !new Processes(directory, waiting).killAll(KILL_TIMEOUT)) {
+            if (Files.exists(directory) && !new ServerProcesses(directory, waiting).killAll(KILL_TIMEOUT)) {
                 throw new IOException("processes are still running in " + directory);
             }
         }
@@ -123,14 +122,14 @@ final class UpgradeDirectories {
 
     /** What such a command leaves behind would count as a running server, and block an undo. */
     void endArchiving() throws IOException {
-        var processes = new Processes(data, waiting);
+        var processes = new ServerProcesses(data, waiting);
         if (Files.exists(archiveScript()) && processes.postmaster().isEmpty() && processes.killAll(KILL_TIMEOUT)) {
             Files.delete(archiveScript());
         }
     }
 
     void requireStopped() throws IOException {
-        var left = new Processes(data, waiting).all();
+        var left = new ServerProcesses(data, waiting).all();
         if (!left.isEmpty()) {
             throw new IOException("processes are still running in the data directory: " + left);
         }

@@ -11,25 +11,6 @@ record UpgradeLayout(Path data, ServerFiles files, OsAccount account) {
 
     private static final Path DEBIAN_DATA = Path.of("/var/lib/postgresql");
 
-    /** The directories that initdb makes, but for pg_wal. */
-    static final List<String> MADE_BY_INITDB = List.of(
-            "base",
-            "global",
-            "pg_commit_ts",
-            "pg_dynshmem",
-            "pg_logical",
-            "pg_multixact",
-            "pg_notify",
-            "pg_replslot",
-            "pg_serial",
-            "pg_snapshots",
-            "pg_stat",
-            "pg_stat_tmp",
-            "pg_subtrans",
-            "pg_tblspc",
-            "pg_twophase",
-            "pg_xact");
-
     /** The upgrade renames the data directory, and a file system that is mounted inside would stay with the old one. */
     void requireMovable() throws IOException {
         if (!files.mayRename(data) || !Files.exists(data.resolve("postgresql.conf"))) {
@@ -39,7 +20,7 @@ record UpgradeLayout(Path data, ServerFiles files, OsAccount account) {
         }
         try (var entries = Files.newDirectoryStream(data)) {
             for (var entry : entries) {
-                if (DataLocation.isMountPoint(entry)) {
+                if (Mounts.isMountPoint(entry)) {
                     throw new IOException(
                             entry + " is a mount point; mount it elsewhere and replace it with a symbolic link");
                 }
@@ -55,7 +36,7 @@ record UpgradeLayout(Path data, ServerFiles files, OsAccount account) {
             warnings.add("the WAL moves from %s into the data directory, because pg_wal_dir is not declared"
                     .formatted(Files.readSymbolicLink(wal)));
         }
-        for (var name : MADE_BY_INITDB) {
+        for (var name : DataLayout.MADE_BY_INITDB) {
             if (Files.isSymbolicLink(data.resolve(name))) {
                 warnings.add("%s moves from %s into the data directory"
                         .formatted(name, Files.readSymbolicLink(data.resolve(name))));

@@ -45,14 +45,14 @@ final class UpgradePrograms {
     private final Programs old;
     private final Programs fresh;
     private final Path sockets;
-    private final Commands commands;
+    private final ProgramRunner commands;
 
     UpgradePrograms(UpgradeDirectories directories, Programs old, Programs fresh, Path sockets, OsAccount account) {
         this.directories = directories;
         this.old = old;
         this.fresh = fresh;
         this.sockets = sockets;
-        this.commands = new Commands(account, directories.work()).withShortOutput();
+        this.commands = new ProgramRunner(account, directories.work()).withShortOutput();
     }
 
     Programs fresh() {

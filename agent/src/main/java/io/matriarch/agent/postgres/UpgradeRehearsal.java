@@ -70,8 +70,9 @@ final class UpgradeRehearsal {
             return StepResult.failed(UpgradeStep.CHECK, String.join("; ", problems));
         }
         var notes = new ArrayList<>(warnings);
-        settings.delay().ifPresent(_ -> notes.add("a delayed standby cannot be linked: it will be cloned"));
-        if (settings.isNostream()) {
+        MemberSettings.delay(settings)
+                .ifPresent(_ -> notes.add("a delayed standby cannot be linked: it will be cloned"));
+        if (MemberSettings.isNostream(settings)) {
             notes.add("a nostream standby is not waited for: expect it to be cloned");
         }
         return StepResult.done(UpgradeStep.CHECK, notes);

@@ -106,7 +106,7 @@ record UpgradeWalArchiving(PostgresServer.Home home, ServerSettings settings, Os
      */
     void archiveRest(String command, Path script, Duration timeout) throws IOException {
         var deadline = waiting.deadline(timeout);
-        var commands = new Commands(account, home.data()).withShortOutput();
+        var commands = new ProgramRunner(account, home.data()).withShortOutput();
         for (var file : UnarchivedWal.owed(home.data())) {
             if (Files.notExists(file)) {
                 continue;

@@ -105,7 +105,7 @@ final class UserSlots implements AutoCloseable {
         unreadyAtPromotion.clear();
         var streams =
                 report.upstream().filter(PostgresReport.Upstream::streaming).isPresent();
-        if (acts && (streams || settings.isNostream()) && !inRound && nextRound.hasPassed()) {
+        if (acts && (streams || MemberSettings.isNostream(settings)) && !inRound && nextRound.hasPassed()) {
             inRound = true;
             roundThread = Thread.startVirtualThread(() -> round(settings));
         }
@@ -147,7 +147,8 @@ final class UserSlots implements AutoCloseable {
         try {
             // The slots of a standby cluster's upstream are another cluster's, unless the two can change places.
             if (installation.configuredRole() instanceof StartAs.Standby(var upstream, var _)
-                    && (settings.isMember(upstream) || settings.isOtherSite(upstream))) {
+                    && (MemberSettings.isMember(settings, upstream)
+                            || MemberSettings.isOtherSite(settings, upstream))) {
                 var from = sourceFor(upstream, settings);
                 used = from;
                 from.copies().round(keepsCopies(settings)).ifPresent(round -> took(from, round));
@@ -175,7 +176,7 @@ final class UserSlots implements AutoCloseable {
 
     /** Who may be promoted does, and who passes WAL on to another. */
     private static boolean keepsCopies(ServerSettings settings) {
-        return settings.delay().isEmpty()
+        return MemberSettings.delay(settings).isEmpty()
                 && settings.members().stream()
                         .anyMatch(member -> member.instance().equals(settings.instance())
                                 ? member.mayLead() && !member.patroni().nofailover()

@@ -28,9 +28,4 @@ public record Waiting(Ticker ticker, Pause pause) {
         }
         return true;
     }
-
-    /** An interrupt ends it, and stays set. */
-    void sleep(Duration time) {
-        until(deadline(time), time, () -> false);
-    }
 }

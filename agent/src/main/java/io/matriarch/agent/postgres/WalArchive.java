@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 
 /** Asks the pgBackRest repository whether it has a WAL segment. */
-record WalArchive(Commands commands, BackrestFiles backrest) {
+record WalArchive(ProgramRunner commands, BackrestFiles backrest) {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -62,7 +62,7 @@ record WalDifference(Home home, WalPiece ours, ByteBuffer theirs, long segmentBy
     }
 
     private boolean haveOtherRecords(long position, Path staging) throws IOException {
-        var timeline = TimelineHistory.timelineOfHex(ours.file().substring(0, Quarantine.TIMELINE_DIGITS))
+        var timeline = Timelines.timelineOfHex(ours.file().substring(0, Quarantine.TIMELINE_DIGITS))
                 .orElseThrow();
         try (var own = new WalPages(home.data().resolve("pg_wal"), timeline, segmentBytes);
                 var copy = new WalPages(staging, timeline, segmentBytes)) {

@@ -141,8 +141,7 @@ final class WalFiles {
             for (var entry : entries.toList()) {
                 var name = entry.getFileName().toString();
                 if (name.matches("[0-9A-F]{24}")) {
-                    var timeline =
-                            TimelineHistory.timelineOfHex(name.substring(0, 8)).orElse(newest);
+                    var timeline = Timelines.timelineOfHex(name.substring(0, 8)).orElse(newest);
                     var later = timeline.compareTo(newest) > 0
                             && historyOf(data, timeline).toFile().length() > 0;
                     newest = later ? timeline : newest;

@@ -95,7 +95,7 @@ final class WalListing {
                 var number =
                         Long.parseLong(name.group(2), 16) * segmentsPerSubdirectory + Long.parseLong(name.group(3), 16);
                 var at = Instant.ofEpochSecond(entry.getValue().path("time").asLong());
-                TimelineHistory.timelineOfHex(name.group(1))
+                Timelines.timelineOfHex(name.group(1))
                         .ifPresent(
                                 timeline -> segments.add(new SystemArchive.WalRun(timeline, number, number, at, at)));
             }
@@ -110,7 +110,7 @@ final class WalListing {
     /** A timeline's own file comes before what later ones say of it. */
     List<SystemArchive.Fork> forks() {
         return histories.values().stream()
-                .flatMap(known -> known.history().forks().stream())
+                .flatMap(known -> Timelines.forks(known.history()).stream())
                 .distinct()
                 .toList();
     }

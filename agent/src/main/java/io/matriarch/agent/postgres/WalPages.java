@@ -53,7 +53,7 @@ final class WalPages implements AutoCloseable {
     WalPages(Path directory, TimelineHistory history, ControlFile control) {
         this(
                 directory,
-                segment -> history.timelineOfSegment(segment, control.segmentBytes()),
+                segment -> Timelines.timelineOfSegment(history, segment, control.segmentBytes()),
                 Optional.of(control.system()),
                 control.segmentBytes());
     }

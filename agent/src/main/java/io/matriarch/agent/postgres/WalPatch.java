@@ -144,6 +144,6 @@ final class WalPatch {
     }
 
     private String name(TimelineHistory of, long segment) {
-        return WalFiles.fileName(of.timelineOfSegment(segment, segmentBytes), segment, segmentBytes);
+        return WalFiles.fileName(Timelines.timelineOfSegment(of, segment, segmentBytes), segment, segmentBytes);
     }
 }

@@ -12,14 +12,14 @@ class CommandsTest {
     /** What pgBackRest says of a few hundred backups is as long. */
     @Test
     void anAnswerIsReadToItsBeginning() {
-        var ran = new Commands(OsAccount.ofThisProcess(), Path.of("/"))
+        var ran = new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"))
                 .run(List.of("seq", "-f", "backup %g", "50000"), Duration.ofSeconds(30));
         assertThat(((Commands.Ran.Exited) ran).output().lines()).hasSize(50_000).startsWith("backup 1");
     }
 
     @Test
     void aProgramIsKilledForIdlenessAndNotForItsDuration() {
-        var commands = new Commands(OsAccount.ofThisProcess(), Path.of("/"));
+        var commands = new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"));
         var idle = Duration.ofMillis(300);
         var busy = List.of("timeout", "1", "sh", "-c", "while :; do :; done");
         assertThat(commands.runWhileActive(busy, idle, _ -> {})).isInstanceOf(Commands.Ran.Exited.class);

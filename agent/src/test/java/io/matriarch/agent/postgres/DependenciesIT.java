@@ -77,7 +77,7 @@ class DependenciesIT {
         var pooler = new PoolerSpec(
                 6432,
                 PoolMode.SESSION,
-                List.of(PooledDatabase.of(Convergence.MAINTENANCE).askedBy(Optional.of(monitor))),
+                List.of(PooledDatabase.of(Sql.MAINTENANCE).askedBy(Optional.of(monitor))),
                 List.of());
         var declared = ClusterSettings.defaults()
                 .withPeriphery(Periphery.NONE

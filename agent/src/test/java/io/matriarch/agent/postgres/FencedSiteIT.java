@@ -71,7 +71,7 @@ class FencedSiteIT {
                     """.formatted(manual.substring(from, manual.indexOf("```", from)));
             var data = standby.home().data();
 
-            var ran = new Commands(Herd.account(), data.resolve(".."))
+            var ran = new ProgramRunner(Herd.account(), data.resolve(".."))
                     .run(List.of("sh", "-c", script, "sh", bin, data.toString()), Herd.LIMIT);
 
             assertThat(ran)

@@ -123,7 +123,7 @@ class FencingIT {
             });
             Eventually.within(Herd.LIMIT, () -> {
                 ProcessHandle.allProcesses()
-                        .map(process -> Processes.title(process.pid()))
+                        .map(process -> ServerProcesses.title(process.pid()))
                         .filter(title ->
                                 title.contains(herd.member(2).home().directory().toString()))
                         .forEach(seen::add);
@@ -148,8 +148,8 @@ class FencingIT {
         }
     }
 
-    private static Processes processes(Herd.Animal member) {
-        return new Processes(
+    private static ServerProcesses processes(Herd.Animal member) {
+        return new ServerProcesses(
                 member.home().data(),
                 new Waiting(io.matriarch.runtime.Ticker.system(), io.matriarch.runtime.Pause.real()));
     }

@@ -310,7 +310,7 @@ class QuorumIT {
     @Test
     void aServerThatHangsIsNotSaidToBeTold() throws IOException, InterruptedException {
         try (var herd = following(2, FIRST)) {
-            var processes = new Processes(
+            var processes = new ServerProcesses(
                     herd.member(2).home().data(),
                     new Waiting(io.matriarch.runtime.Ticker.system(), io.matriarch.runtime.Pause.real()));
             for (var process : processes.all()) {

@@ -71,8 +71,8 @@ class ShutdownIT {
         }
     }
 
-    private static Processes processesOf(Herd.Animal member) {
-        return new Processes(
+    private static ServerProcesses processesOf(Herd.Animal member) {
+        return new ServerProcesses(
                 member.home().data(),
                 new Waiting(io.matriarch.runtime.Ticker.system(), io.matriarch.runtime.Pause.real()));
     }

@@ -272,6 +272,6 @@ final class UpgradeFilesTest {
         assertThat(data.resolve("global/pg_control")).hasContent("old");
         assertThat(relation).hasContent("rows");
         assertThat(root.resolve("host/space/PG_18_1")).doesNotExist();
-        assertThat(ServerFiles.siblings(data, UpgradeDirectories.INFIX)).isEmpty();
+        assertThat(ServerFiles.siblings(data, DataReplacement.UPGRADE_INFIX)).isEmpty();
     }
 }

@@ -245,7 +245,7 @@ final class UpgradeLinksIT {
 
     private static void pgChecksums(String action, Path data) throws IOException {
         var words = List.of(bin(15).resolve("pg_checksums").toString(), action, "--no-sync", data.toString());
-        assertThat(new Commands(Herd.account(), Path.of("/")).run(words, Herd.LIMIT))
+        assertThat(new ProgramRunner(Herd.account(), Path.of("/")).run(words, Herd.LIMIT))
                 .isInstanceOfSatisfying(
                         Commands.Ran.Exited.class,
                         exited -> assertThat(exited.code()).as(exited.errors()).isZero());

@@ -41,7 +41,7 @@ final class UpgradeMemorySystemIT {
                 UpgradeMemorySystemIT.class.getName(),
                 bin(TO).toString());
 
-        var ran = new Commands(OsAccount.ofThisProcess(), Path.of("."))
+        var ran = new ProgramRunner(OsAccount.ofThisProcess(), Path.of("."))
                 .run(words, Map.of(), Duration.ofHours(1), System.err::println);
 
         assertThat(ran).isInstanceOfSatisfying(Commands.Ran.Exited.class, exited -> {

@@ -106,7 +106,7 @@ final class UpgradeRehearsalTest {
     void onlyTheEndOfAProgramsOutputIsKeptHoweverLongItsLines() {
         var words = List.of("sh", "-c", "seq 200000; head -c 3000000 /dev/zero; echo; echo end");
 
-        assertThat(new Commands(OsAccount.ofThisProcess(), Path.of("/"))
+        assertThat(new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"))
                         .withShortOutput()
                         .run(words, Herd.LIMIT))
                 .isInstanceOfSatisfying(

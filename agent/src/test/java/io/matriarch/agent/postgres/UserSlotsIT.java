@@ -302,7 +302,7 @@ class UserSlotsIT {
                 "-D",
                 stopped.home().data().toString(),
                 "postgres");
-        assertThat(new Commands(Herd.account(), stopped.home().directory()).run(words, Herd.LIMIT))
+        assertThat(new ProgramRunner(Herd.account(), stopped.home().directory()).run(words, Herd.LIMIT))
                 .isInstanceOfSatisfying(
                         Commands.Ran.Exited.class,
                         exited -> assertThat(exited.code()).as(exited.errors()).isZero());

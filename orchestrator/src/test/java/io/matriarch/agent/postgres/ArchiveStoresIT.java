@@ -163,7 +163,7 @@ final class ArchiveStoresIT {
 
     private static List<String> pushers(BackedUpHerd cluster) {
         return ProcessHandle.allProcesses()
-                .map(process -> Processes.title(process.pid()))
+                .map(process -> ServerProcesses.title(process.pid()))
                 .filter(title -> title.contains(cluster.files().directory().toString()))
                 .toList();
     }

@@ -164,7 +164,7 @@ final class StoreServers implements AutoCloseable {
     }
 
     String run(List<String> words) {
-        var ran = new Commands(Herd.account(), directory).run(words, Herd.LIMIT);
+        var ran = new ProgramRunner(Herd.account(), directory).run(words, Herd.LIMIT);
         if (ran instanceof Commands.Ran.Exited exited && exited.succeeded()) {
             return exited.output();
         }
