@@ -225,6 +225,9 @@ final class SshSession implements AutoCloseable {
                     var running = session.exec(command)) {
                 try (var stdin = running.getOutputStream()) {
                     stdin.write(input);
+                    if (input.length > 0) {
+                        stdin.flush(); // See upload.
+                    }
                 }
                 var stdout = text(running.getInputStream());
                 var stderr = text(running.getErrorStream());
@@ -249,6 +252,8 @@ final class SshSession implements AutoCloseable {
                     total += read;
                     sent.accept(total);
                 }
+                // sshj's close() drops the last packet if the host's window is closed; flush() waits.
+                out.flush();
             }
             running.join(settings.callPatience().toMillis(), TimeUnit.MILLISECONDS);
             if (!Integer.valueOf(0).equals(running.getExitStatus())) {
