@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.decider.OwnView;
 import io.matriarch.agent.internal.RoutineThreads;
+import io.matriarch.agent.internal.deadman.Guardian;
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;

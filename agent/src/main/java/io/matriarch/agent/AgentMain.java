@@ -1,6 +1,8 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.callback.CallbackRunner;
+import io.matriarch.agent.internal.deadman.DeadmanLink;
+import io.matriarch.agent.internal.deadman.DeadmanProcess;
 import io.matriarch.agent.logs.LogKeeper;
 import io.matriarch.agent.logs.LogShipper;
 import io.matriarch.agent.postgres.Backrest;

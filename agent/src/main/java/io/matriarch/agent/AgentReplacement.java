@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.internal.deadman.DeadmanLink;
 import io.matriarch.agent.postgres.DriverWarmup;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;

@@ -9,7 +9,9 @@ import java.lang.classfile.constantpool.MemberRefEntry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Extends the class list of a {@link CacheTraining}, so that the cache has every lambda of those classes linked. The JVM lists only those that have
@@ -20,11 +22,52 @@ import java.util.regex.Pattern;
 final class CacheLinks {
 
     /** Each lambda takes memory, so work that no failover waits for is left out. */
-    private static final Pattern LINKED = Pattern.compile(
-            "(io/matriarch/(?:lease/|failover/|protocol/(?:agent/|internal/report/|\\w+/SharedWal)"
-                    + "|agent/(?:[A-Z]|callback/|decider/|patroni/|rest/Snapshot|sidecar/(?:Address|Former|Pool|Stale)"
-                    + "|postgres/(?:Canaries|Comparison|Configuration|Counting|Fitness|GivingWay|History|Installation|LocalPostgres|LocalWal|OwnWal"
-                    + "|Postmaster|Processes|Promot|Replay|ServerLog|Shutdown|Sql|UserSlots|WalFiles|WalPages|WalRecords)))\\S*) id: \\d+");
+    static final List<String> PREFIXES = Stream.concat(
+                    Stream.of(
+                            "lease/",
+                            "failover/",
+                            "protocol/agent/",
+                            "protocol/internal/report/",
+                            "protocol/\\w+/SharedWal",
+                            "agent/[A-Z]",
+                            "agent/internal/deadman/",
+                            "agent/callback/",
+                            "agent/decider/",
+                            "agent/patroni/",
+                            "agent/rest/Snapshot",
+                            "agent/sidecar/Address",
+                            "agent/sidecar/Former",
+                            "agent/sidecar/Pool",
+                            "agent/sidecar/Stale"),
+                    Stream.of(
+                                    "Canaries",
+                                    "Comparison",
+                                    "Configuration",
+                                    "Counting",
+                                    "Fitness",
+                                    "GivingWay",
+                                    "History",
+                                    "Installation",
+                                    "LocalPostgres",
+                                    "LocalWal",
+                                    "OwnWal",
+                                    "Postmaster",
+                                    "Processes",
+                                    "Promot",
+                                    "Replay",
+                                    "ServerLog",
+                                    "ServerProcesses",
+                                    "Shutdown",
+                                    "Sql",
+                                    "UserSlots",
+                                    "WalFiles",
+                                    "WalPages",
+                                    "WalRecords")
+                            .map(name -> "agent/postgres/(?:internal/\\w+/)?" + name))
+            .map(name -> "io/matriarch/" + name)
+            .toList();
+
+    private static final Pattern LINKED = Pattern.compile("((?:" + String.join("|", PREFIXES) + ")\\S*) id: \\d+");
 
     private CacheLinks() {}
 

@@ -1,7 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
-import io.matriarch.agent.postgres.internal.StandbyLimits;
+import io.matriarch.agent.postgres.internal.parameter.StandbyLimits;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;

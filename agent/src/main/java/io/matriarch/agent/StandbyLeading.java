@@ -4,7 +4,7 @@ import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.postgres.internal.StandbyLimits;
+import io.matriarch.agent.postgres.internal.parameter.StandbyLimits;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteRole;

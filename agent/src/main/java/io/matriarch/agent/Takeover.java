@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.internal.deadman.DeadmanProcess;
 import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.postgres.AdoptedServer;
 import io.matriarch.agent.postgres.DataLocation;

@@ -1,5 +1,7 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.internal.deadman.DeadmanLink;
+import io.matriarch.agent.internal.deadman.DeadmanProcess;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -41,7 +43,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Real agents of one cluster, each a JVM of its own with its own PostgreSQL, on loopback addresses 127.0.1.11 and up. */
-final class AgentProcesses implements AutoCloseable {
+public final class AgentProcesses implements AutoCloseable {
 
     static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -153,7 +155,7 @@ final class AgentProcesses implements AutoCloseable {
     }
 
     /** One agent. */
-    static final class Agent implements AutoCloseable {
+    public static final class Agent implements AutoCloseable {
 
         final AgentConfig config;
         private final Path home;
@@ -332,7 +334,7 @@ final class AgentProcesses implements AutoCloseable {
             signal(Objects.requireNonNull(process).pid(), "STOP");
         }
 
-        static void signal(long process, String name) {
+        public static void signal(long process, String name) {
             try {
                 new ProcessBuilder("/bin/sh", "-c", "kill -s " + name + " " + process)
                         .start()

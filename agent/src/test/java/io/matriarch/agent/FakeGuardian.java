@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.internal.deadman.Guardian;
 import java.util.function.LongConsumer;
 
 /** A deadman that acknowledges at once, as long as it is there, and kills nobody. */

@@ -1,5 +1,9 @@
 package io.matriarch.cli;
 
+import io.matriarch.cli.internal.host.FindingLines;
+import io.matriarch.cli.internal.host.HostOptions;
+import io.matriarch.cli.internal.shell.CliFailure;
+import io.matriarch.cli.internal.shell.ExitCode;
 import io.matriarch.host.Doctor;
 import io.matriarch.host.Finding;
 import io.matriarch.runtime.WallClock;

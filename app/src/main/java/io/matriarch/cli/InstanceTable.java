@@ -1,5 +1,6 @@
 package io.matriarch.cli;
 
+import io.matriarch.cli.internal.shell.Table;
 import io.matriarch.http.wire.RowBody;
 import io.matriarch.text.Amounts;
 import java.util.List;

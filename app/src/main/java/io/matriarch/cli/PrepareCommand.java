@@ -1,5 +1,13 @@
 package io.matriarch.cli;
 
+import io.matriarch.cli.internal.handover.PatroniMembers;
+import io.matriarch.cli.internal.host.FindingLines;
+import io.matriarch.cli.internal.host.HostOptions;
+import io.matriarch.cli.internal.inventory.CallerSecrets;
+import io.matriarch.cli.internal.shell.CliFailure;
+import io.matriarch.cli.internal.shell.DestroysText;
+import io.matriarch.cli.internal.shell.ExitCode;
+import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.host.Finding;
 import io.matriarch.host.InventorySource;
 import io.matriarch.host.Prepare;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.cli.SmallServer.Result;
+import io.matriarch.cli.internal.shell.ExitCode;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;

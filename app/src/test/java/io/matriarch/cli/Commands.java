@@ -1,5 +1,6 @@
 package io.matriarch.cli;
 
+import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.runtime.Ticker;
 import java.io.PrintWriter;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.cluster.LiveInputs;
 import io.matriarch.http.TestApi;
 import io.matriarch.protocol.event.ClusterEvent;

@@ -3,6 +3,7 @@ package io.matriarch.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;

@@ -3,6 +3,8 @@ package io.matriarch.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cli.internal.shell.ExitCode;
+import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.TestApi;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.event.ClusterRegistered;

@@ -3,6 +3,7 @@ package io.matriarch.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.ModelCluster;
 import io.matriarch.cluster.internal.OperationStatus;

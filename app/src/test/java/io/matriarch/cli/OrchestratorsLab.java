@@ -2,6 +2,7 @@ package io.matriarch.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.installation.Time;
 import io.matriarch.installation.Workplace;
 import io.matriarch.persistence.journal.JournalConfig;

@@ -3,6 +3,8 @@ package io.matriarch.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.matriarch.cli.internal.shell.ExitCode;
+import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.TestApi;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.testing.FakeClusters;

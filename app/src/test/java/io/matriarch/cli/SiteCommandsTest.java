@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.site.SiteDecider;

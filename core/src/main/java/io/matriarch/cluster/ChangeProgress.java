@@ -1,5 +1,7 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.backup.RestoreProgress;
+import io.matriarch.cluster.internal.common.MembershipProgress;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;

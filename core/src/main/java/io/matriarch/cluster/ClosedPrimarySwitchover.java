@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.common.OwnAccord;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;

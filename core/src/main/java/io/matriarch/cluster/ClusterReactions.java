@@ -1,8 +1,16 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.backup.IntegrityProgress;
 import io.matriarch.cluster.internal.catalog.CatalogProgress;
+import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.cluster.internal.common.MembershipProgress;
+import io.matriarch.cluster.internal.journal.AdoptionProgress;
+import io.matriarch.cluster.internal.journal.FoundCluster;
+import io.matriarch.cluster.internal.rollout.RolloutProgress;
+import io.matriarch.cluster.internal.rotation.RotationProgress;
 import io.matriarch.cluster.internal.site.SiteProgress;
+import io.matriarch.cluster.internal.upgrade.MajorUpgradeProgress;
 import io.matriarch.failover.Assessment;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;

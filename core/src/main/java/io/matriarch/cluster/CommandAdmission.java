@@ -5,6 +5,7 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Requested;
+import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterAdopted;

@@ -2,6 +2,7 @@ package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.site.SiteDestructions;
+import io.matriarch.cluster.internal.upgrade.UpgradeRollback;
 import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;

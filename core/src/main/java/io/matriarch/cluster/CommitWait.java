@@ -5,6 +5,8 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
+import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.Leadership;

@@ -1,6 +1,9 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.cluster.internal.handover.HandoverOperation;
+import io.matriarch.cluster.internal.handover.HandoverRecovery;
 import io.matriarch.failover.Contact;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;

@@ -1,6 +1,9 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.ClusterView.Row;
+import io.matriarch.cluster.internal.common.StandbyCondition;
+import io.matriarch.cluster.internal.common.Versions;
+import io.matriarch.cluster.internal.journal.AdoptionProgress;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;

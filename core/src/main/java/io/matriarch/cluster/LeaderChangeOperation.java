@@ -5,6 +5,7 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
+import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;

@@ -6,6 +6,8 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.Requested;
+import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.cluster.internal.journal.AdoptionProgress;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;

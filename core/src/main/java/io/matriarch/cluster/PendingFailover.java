@@ -6,6 +6,7 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Exit;
 import io.matriarch.cluster.internal.Operation.Progress;
+import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.command.ClusterCommand;

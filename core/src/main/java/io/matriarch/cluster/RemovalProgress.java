@@ -1,5 +1,7 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.common.LostHosts;
+import io.matriarch.cluster.internal.journal.JournalGap;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.rollout.MaintenanceDecider;
 import io.matriarch.protocol.agent.RestReply;
 import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.cluster.ClusterState;

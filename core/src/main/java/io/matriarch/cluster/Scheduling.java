@@ -1,6 +1,9 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.common.OwnAccord;
+import io.matriarch.cluster.internal.common.StandbyCondition;
+import io.matriarch.cluster.internal.rollout.MaintenanceDecider;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;

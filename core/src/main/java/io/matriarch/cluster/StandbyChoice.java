@@ -1,5 +1,8 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.common.LostHosts;
+import io.matriarch.cluster.internal.common.MembershipProgress;
+import io.matriarch.cluster.internal.common.Relays;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.cluster.ClusterState;

@@ -5,6 +5,7 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
+import io.matriarch.cluster.internal.backup.RestoreProgress;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.command.ClusterCommand;

@@ -1,6 +1,8 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.backup.RestoreProgress;
+import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.common.Relays;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.MajorUpgrade;

@@ -3,6 +3,8 @@ package io.matriarch.cluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cluster.internal.journal.AdoptionProgress;
+import io.matriarch.cluster.internal.journal.JournalGap;
 import io.matriarch.failover.Observations;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;

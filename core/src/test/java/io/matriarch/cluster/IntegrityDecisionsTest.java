@@ -4,6 +4,7 @@ import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.backup.BackupCalendar;
 import io.matriarch.cluster.internal.job.DrillHistory;
 import io.matriarch.cluster.internal.job.JobDirectives;
 import io.matriarch.protocol.command.ClusterCommand;

@@ -7,6 +7,8 @@ import io.matriarch.cluster.HandoverProgress.Next;
 import io.matriarch.cluster.HandoverProgress.Outcome;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.OperationStatus;
+import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.cluster.internal.handover.HandoverRecovery;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;

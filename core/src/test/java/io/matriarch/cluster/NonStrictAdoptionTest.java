@@ -5,6 +5,7 @@ import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.handover.HandoverRecovery;
 import io.matriarch.protocol.cluster.Handover;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Requested;
+import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;

@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.command.ClusterCommand;

@@ -19,39 +19,39 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /** The three servers of a {@link Scene}, with the versions and pending parameters that their agents report. */
-final class Servers {
+public final class Servers {
 
-    static final String END = "0/3000000";
+    public static final String END = "0/3000000";
 
-    final Scene scene;
+    public final Scene scene;
     private final Map<Integer, String> running = new TreeMap<>(Map.of(1, "17.9", 2, "17.9", 3, "17.9"));
     private final Map<Integer, String> installed = new TreeMap<>(running);
     private final Set<Integer> pending = new TreeSet<>();
 
-    Servers(Scene scene) {
+    public Servers(Scene scene) {
         this.scene = scene;
         report();
     }
 
     /** @param version empty for an agent of an earlier release */
-    Servers install(String version, int... seqs) {
+    public Servers install(String version, int... seqs) {
         IntStream.of(seqs).forEach(seq -> installed.put(seq, version));
         return report();
     }
 
-    Servers pending(int seq) {
+    public Servers pending(int seq) {
         pending.add(seq);
         return report();
     }
 
     /** Time passes, and all stay healthy. */
-    Servers after(Duration time) {
+    public Servers after(Duration time) {
         scene.after(time);
         return report();
     }
 
     /** The restart in progress ends; returns whose it was. */
-    int finishRestart() {
+    public int finishRestart() {
         var restarting = scene.state().instances().values().stream()
                 .filter(one -> one.task().isPresent())
                 .toList();
@@ -104,7 +104,7 @@ final class Servers {
                 last.heldEpoch());
     }
 
-    <T extends ClusterEvent> List<T> recorded(Class<T> type) {
+    public <T extends ClusterEvent> List<T> recorded(Class<T> type) {
         return scene.recorded().stream()
                 .filter(type::isInstance)
                 .map(type::cast)
@@ -112,7 +112,7 @@ final class Servers {
     }
 
     /** The sentence with which {@code command} is refused. */
-    String refusal(ClusterCommand command) {
+    public String refusal(ClusterCommand command) {
         return scene.decide(command) instanceof Decision.Refused(var refusal) ? refusal.sentence() : "accepted";
     }
 }

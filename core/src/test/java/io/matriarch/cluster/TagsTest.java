@@ -5,6 +5,7 @@ import static io.matriarch.testing.Scene.aQuorumCluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cluster.internal.common.Relays;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;

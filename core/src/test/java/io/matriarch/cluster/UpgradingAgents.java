@@ -3,6 +3,8 @@ package io.matriarch.cluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cluster.internal.common.MembershipProgress;
+import io.matriarch.cluster.internal.upgrade.MajorUpgradeProgress;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.cluster.MajorUpgrade;
@@ -29,84 +31,84 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /** Three agents that follow their assignments and answer the steps of a major upgrade. Every round checks what must never happen. */
-final class UpgradingAgents {
+public final class UpgradingAgents {
 
     private static final SystemIdentifier NEW_SYSTEM = new SystemIdentifier("18");
     private static final String END = "0/3000000";
 
-    enum Data {
+    public enum Data {
         OLD,
         HALF_MADE,
         NEW,
         NONE
     }
 
-    final Scene scene;
-    final Map<Integer, Data> data = new TreeMap<>(Map.of(1, Data.OLD, 2, Data.OLD, 3, Data.OLD));
+    public final Scene scene;
+    public final Map<Integer, Data> data = new TreeMap<>(Map.of(1, Data.OLD, 2, Data.OLD, 3, Data.OLD));
     final Set<Integer> gone = new TreeSet<>();
 
     /** Steps that fail, as {@code LINK 2}. */
-    final Set<String> failing = new TreeSet<>();
+    public final Set<String> failing = new TreeSet<>();
 
     /** Steps that find a mismatch. */
-    final Set<String> mismatching = new TreeSet<>();
+    public final Set<String> mismatching = new TreeSet<>();
 
-    final Set<Integer> cloned = new TreeSet<>();
+    public final Set<Integer> cloned = new TreeSet<>();
 
     /** Members that stop before the end of the primary's WAL. */
-    final Set<Integer> behind = new TreeSet<>();
+    public final Set<Integer> behind = new TreeSet<>();
 
-    final List<String> lostSlots = new ArrayList<>();
+    public final List<String> lostSlots = new ArrayList<>();
 
     /** Whether PostgreSQL 18 has ever been told to accept writes. */
-    boolean newVersionStarted;
+    public boolean newVersionStarted;
 
     private final SystemIdentifier oldSystem;
 
-    UpgradingAgents(boolean quorum) {
+    public UpgradingAgents(boolean quorum) {
         scene = quorum ? Scene.aQuorumCluster() : Scene.aCluster();
         oldSystem = scene.state().system().orElseThrow();
     }
 
-    UpgradingAgents ask(UpgradeRequest request) {
+    public UpgradingAgents ask(UpgradeRequest request) {
         scene.commanded(new ClusterCommand.UpgradeMajor(request));
         return this;
     }
 
-    Optional<UpgradePhase> phase() {
+    public Optional<UpgradePhase> phase() {
         return scene.state().majorUpgrade().map(MajorUpgrade::phase);
     }
 
     /** Until nothing is left to do but to wait for the operator or a host; 200 s pass at most. */
-    UpgradingAgents run() {
+    public UpgradingAgents run() {
         return runUntil(
                 () -> phase().filter(phase -> phase != UpgradePhase.UNCONFIRMED).isEmpty());
     }
 
-    UpgradingAgents runUntil(BooleanSupplier done) {
+    public UpgradingAgents runUntil(BooleanSupplier done) {
         for (var round = 0; round < 100 && !done.getAsBoolean(); round++) {
             round();
         }
         return this;
     }
 
-    void lose(int seq) {
+    public void lose(int seq) {
         gone.add(seq);
         scene.hostVanishes(seq);
     }
 
-    void bringBack() {
+    public void bringBack() {
         gone.forEach(scene::attached);
         gone.clear();
         round();
     }
 
-    void replaceOrchestrator() {
+    public void replaceOrchestrator() {
         scene.anotherOrchestratorStarts().leaseRunsOut();
         data.keySet().stream().filter(seq -> !gone.contains(seq)).forEach(scene::attached);
     }
 
-    MajorUpgradeEnded end() {
+    public MajorUpgradeEnded end() {
         return scene.recorded().stream()
                 .filter(MajorUpgradeEnded.class::isInstance)
                 .map(MajorUpgradeEnded.class::cast)
@@ -193,7 +195,7 @@ final class UpgradingAgents {
         };
     }
 
-    boolean isOnOldVersion() {
+    public boolean isOnOldVersion() {
         return scene.state().system().equals(Optional.of(oldSystem));
     }
 }

@@ -2,6 +2,11 @@ package io.matriarch.cluster;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+import io.matriarch.cluster.internal.catalog.CatalogRelay;
+import io.matriarch.cluster.internal.common.Relays;
+import io.matriarch.cluster.internal.job.JobRelay;
+import io.matriarch.cluster.internal.journal.JournalGap;
+import io.matriarch.cluster.internal.upgrade.UpgradeRelay;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.node.NodeConnector.FenceOutcome;

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.journal.JournalGap;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.DeciderKeys;

@@ -1,8 +1,18 @@
 package io.matriarch.host;
 
-import static io.matriarch.host.Installation.ORCHESTRATOR;
+import static io.matriarch.host.internal.survey.Installation.ORCHESTRATOR;
 
 import io.matriarch.config.ConfigWarnings;
+import io.matriarch.host.internal.etcd.EtcdSurvey;
+import io.matriarch.host.internal.survey.Account;
+import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostKeyTrust;
+import io.matriarch.host.internal.survey.HostSpec;
+import io.matriarch.host.internal.survey.Installation;
+import io.matriarch.host.internal.survey.Logins;
+import io.matriarch.host.internal.survey.Parallel;
+import io.matriarch.host.internal.survey.SurveyedHost;
+import io.matriarch.host.internal.survey.Topology;
 import io.matriarch.ssh.ShellSession.Connection;
 import io.matriarch.ssh.SshKeys;
 import java.io.IOException;

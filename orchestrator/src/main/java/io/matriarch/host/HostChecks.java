@@ -1,8 +1,16 @@
 package io.matriarch.host;
 
-import io.matriarch.host.HostFacts.Listener;
-import io.matriarch.host.HostSpec.Instance;
-import io.matriarch.protocol.internal.BackrestVersion;
+import io.matriarch.host.internal.etcd.EtcdPlanner;
+import io.matriarch.host.internal.survey.Distribution;
+import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFacts;
+import io.matriarch.host.internal.survey.HostFacts.Listener;
+import io.matriarch.host.internal.survey.HostSpec.Instance;
+import io.matriarch.host.internal.survey.NodeLayout;
+import io.matriarch.host.internal.survey.Program;
+import io.matriarch.host.internal.survey.Sidecar;
+import io.matriarch.host.internal.survey.SurveyedHost;
+import io.matriarch.protocol.internal.backup.BackrestVersion;
 import io.matriarch.protocol.spec.BackupSpec;
 import java.net.InetAddress;
 import java.time.Duration;

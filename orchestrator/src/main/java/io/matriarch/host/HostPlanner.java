@@ -1,6 +1,13 @@
 package io.matriarch.host;
 
-import io.matriarch.host.HostSpec.Instance;
+import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFacts;
+import io.matriarch.host.internal.survey.HostSpec.Instance;
+import io.matriarch.host.internal.survey.NodeLayout;
+import io.matriarch.host.internal.survey.Plan;
+import io.matriarch.host.internal.survey.Sidecar;
+import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.ssh.AgentUnit.RootFile;

@@ -1,6 +1,15 @@
 package io.matriarch.host;
 
-import io.matriarch.host.HostSpec.Instance;
+import io.matriarch.host.internal.etcd.EtcdCertificates;
+import io.matriarch.host.internal.etcd.EtcdPlanner;
+import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFacts;
+import io.matriarch.host.internal.survey.HostSpec;
+import io.matriarch.host.internal.survey.HostSpec.Instance;
+import io.matriarch.host.internal.survey.NodeLayout;
+import io.matriarch.host.internal.survey.Resources;
+import io.matriarch.host.internal.survey.Sidecar;
+import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.ssh.ShellSession;
 import io.matriarch.ssh.ShellSession.Outcome;
 import java.time.Duration;

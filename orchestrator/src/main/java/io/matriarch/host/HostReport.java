@@ -1,5 +1,10 @@
 package io.matriarch.host;
 
+import io.matriarch.host.internal.survey.Distribution;
+import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.NodeLayout;
+import io.matriarch.host.internal.survey.Program;
+import io.matriarch.host.internal.survey.SurveyedHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

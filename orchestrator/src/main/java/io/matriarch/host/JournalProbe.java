@@ -1,8 +1,12 @@
 package io.matriarch.host;
 
-import static io.matriarch.host.Installation.ORCHESTRATOR;
+import static io.matriarch.host.internal.survey.Installation.ORCHESTRATOR;
 
 import io.matriarch.config.MatriarchConfig;
+import io.matriarch.host.internal.survey.Account;
+import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFacts;
+import io.matriarch.host.internal.survey.Installation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,10 @@
 package io.matriarch.host;
 
+import io.matriarch.host.internal.survey.HostFacts;
+import io.matriarch.host.internal.survey.HostSpec;
+import io.matriarch.host.internal.survey.NodeLayout;
+import io.matriarch.host.internal.survey.Plan;
+import io.matriarch.host.internal.survey.Step;
 import io.matriarch.ssh.AgentUnit;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -1,7 +1,27 @@
 package io.matriarch.host;
 
-import static io.matriarch.host.Installation.ORCHESTRATOR;
+import static io.matriarch.host.internal.survey.Installation.ORCHESTRATOR;
 
+import io.matriarch.host.internal.etcd.EtcdAdministration;
+import io.matriarch.host.internal.etcd.EtcdCertificateSurvey;
+import io.matriarch.host.internal.etcd.EtcdCertificates;
+import io.matriarch.host.internal.etcd.EtcdMembership;
+import io.matriarch.host.internal.etcd.EtcdPlanner;
+import io.matriarch.host.internal.etcd.EtcdStatus;
+import io.matriarch.host.internal.etcd.EtcdSurvey;
+import io.matriarch.host.internal.etcd.EtcdTls;
+import io.matriarch.host.internal.survey.Account;
+import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostKeyTrust;
+import io.matriarch.host.internal.survey.HostSpec;
+import io.matriarch.host.internal.survey.HostSteps;
+import io.matriarch.host.internal.survey.Installation;
+import io.matriarch.host.internal.survey.Logins;
+import io.matriarch.host.internal.survey.Parallel;
+import io.matriarch.host.internal.survey.Resources;
+import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.SurveyedHost;
+import io.matriarch.host.internal.survey.Topology;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.discard.Destruction;

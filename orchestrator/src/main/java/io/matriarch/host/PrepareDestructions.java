@@ -1,5 +1,9 @@
 package io.matriarch.host;
 
+import io.matriarch.host.internal.etcd.EtcdMembership;
+import io.matriarch.host.internal.survey.HostSteps;
+import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.protocol.internal.discard.Destruction;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,14 @@
 package io.matriarch.host;
 
+import io.matriarch.host.internal.etcd.EtcdPlanner;
+import io.matriarch.host.internal.survey.Distribution;
+import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostSpec;
+import io.matriarch.host.internal.survey.HostSteps;
+import io.matriarch.host.internal.survey.NodeLayout;
+import io.matriarch.host.internal.survey.Plan;
+import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.SurveyedHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -2,6 +2,9 @@ package io.matriarch.host;
 
 import io.matriarch.config.Listen;
 import io.matriarch.config.MatriarchConfig;
+import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HttpCall;
+import io.matriarch.host.internal.survey.Installation;
 import io.matriarch.http.wire.ClusterBody;
 import io.matriarch.http.wire.StateBody;
 import io.matriarch.http.wire.WireJson;

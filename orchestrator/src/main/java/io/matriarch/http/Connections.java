@@ -28,6 +28,8 @@ import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
 import io.matriarch.access.PendingConnections;
 import io.matriarch.access.Quota;
+import io.matriarch.http.internal.route.Fault;
+import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.runtime.Ticker;

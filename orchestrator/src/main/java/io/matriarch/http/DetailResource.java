@@ -2,6 +2,14 @@ package io.matriarch.http;
 
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Call;
+import io.matriarch.http.internal.route.Contract;
+import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.Parameter;
+import io.matriarch.http.internal.route.Parameters;
+import io.matriarch.http.internal.route.Reply;
+import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.HistoryLineBody;
 import io.matriarch.http.wire.InstanceBody;
 import io.matriarch.story.EventNarrator;

@@ -2,7 +2,7 @@ package io.matriarch.http;
 
 import java.time.Duration;
 
-/** The limits of one server, as docs/access.md states them. Those on a body are in its {@link Route}. */
+/** The limits of one server, as docs/access.md states them. Those on a body are in its {@link io.matriarch.http.internal.route.Route}. */
 final class Limits {
 
     /** Connections that have not shown a valid token. */
@@ -29,7 +29,7 @@ final class Limits {
 
     static final int STREAMS_PER_TOKEN = 128;
 
-    /** Of all bodies above {@link Route#SMALL_BODY} together: two of the largest inventories. */
+    /** Of all bodies above {@link io.matriarch.http.internal.route.Route#SMALL_BODY} together: two of the largest inventories. */
     static final long LARGE_BODIES_BYTES = 33L << 20;
 
     private Limits() {}

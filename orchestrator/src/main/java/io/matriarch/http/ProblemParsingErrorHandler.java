@@ -6,6 +6,8 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.scaladsl.model.ErrorInfo;
 import akka.http.scaladsl.model.StatusCode;
 import akka.http.scaladsl.settings.ServerSettings;
+import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.wire.Shown;
 import java.util.List;
 

@@ -1,5 +1,10 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.variable.AccessLine;
+import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.RecordFields;
+import io.matriarch.inventory.internal.variable.TypedReader;
+import io.matriarch.inventory.internal.variable.Value;
 import io.matriarch.protocol.spec.AccessRule;
 import io.matriarch.protocol.spec.AccessRule.Line;
 import io.matriarch.protocol.spec.AccessRule.Scope;

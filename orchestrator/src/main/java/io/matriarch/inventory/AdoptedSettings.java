@@ -1,5 +1,9 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.variable.Declarations;
+import io.matriarch.inventory.internal.variable.Findings;
+import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.Value;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.member.EtcdSecrets;

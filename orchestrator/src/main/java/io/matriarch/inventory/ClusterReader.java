@@ -1,5 +1,20 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.member.TagReader;
+import io.matriarch.inventory.internal.member.UpstreamReader;
+import io.matriarch.inventory.internal.member.ZoneReader;
+import io.matriarch.inventory.internal.site.SitePairs;
+import io.matriarch.inventory.internal.variable.Findings;
+import io.matriarch.inventory.internal.variable.GroupGraph;
+import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.Identity;
+import io.matriarch.inventory.internal.variable.InventoryKey;
+import io.matriarch.inventory.internal.variable.InventoryKeys;
+import io.matriarch.inventory.internal.variable.ReadingBudget;
+import io.matriarch.inventory.internal.variable.RestLogin;
+import io.matriarch.inventory.internal.variable.TypedReader;
+import io.matriarch.inventory.internal.variable.Value;
+import io.matriarch.inventory.internal.variable.VariableNodes;
 import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;

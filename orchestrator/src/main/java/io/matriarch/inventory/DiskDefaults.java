@@ -1,5 +1,6 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.variable.Declarations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.NamedSetting;

@@ -1,5 +1,8 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.TypedReader;
+import io.matriarch.inventory.internal.variable.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.site.SitePairs;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.Collections;

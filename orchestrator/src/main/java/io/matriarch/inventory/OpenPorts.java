@@ -1,5 +1,7 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.TypedReader;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.Periphery;
 import io.matriarch.protocol.spec.PoolerSpec;

@@ -1,5 +1,7 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.TypedReader;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.protocol.spec.NamedSetting;

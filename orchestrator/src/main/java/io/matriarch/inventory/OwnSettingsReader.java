@@ -1,5 +1,9 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.variable.Findings;
+import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.InventoryKey;
+import io.matriarch.inventory.internal.variable.InventoryKeys;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.OwnSettings;
 import java.util.List;

@@ -1,6 +1,10 @@
 package io.matriarch.inventory;
 
 import io.matriarch.inventory.ServiceReader.Destinations;
+import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.InventoryKeys;
+import io.matriarch.inventory.internal.variable.TypedReader;
+import io.matriarch.inventory.internal.variable.Value;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.BalancerSpec;
 import io.matriarch.protocol.spec.DnsSpec;

@@ -1,5 +1,9 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.variable.Identity;
+import io.matriarch.inventory.internal.variable.RecordFields;
+import io.matriarch.inventory.internal.variable.TypedReader;
+import io.matriarch.inventory.internal.variable.Value;
 import io.matriarch.protocol.spec.ServiceSpec;
 import io.matriarch.service.Selector;
 import java.util.ArrayList;

@@ -1,8 +1,10 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.backup.PassedOptions;
+import io.matriarch.inventory.internal.variable.InventoryKeys;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.internal.backup.BackrestOptions;
 import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSpec;

@@ -1,6 +1,21 @@
 package io.matriarch.inventory;
 
-import io.matriarch.inventory.DatabaseReader.Databases;
+import io.matriarch.inventory.internal.backup.BackupReader;
+import io.matriarch.inventory.internal.backup.DeclaredBackups;
+import io.matriarch.inventory.internal.backup.OriginReader;
+import io.matriarch.inventory.internal.catalog.DatabaseReader;
+import io.matriarch.inventory.internal.catalog.DatabaseReader.Databases;
+import io.matriarch.inventory.internal.catalog.KnownAccount;
+import io.matriarch.inventory.internal.catalog.PrivilegeReader;
+import io.matriarch.inventory.internal.catalog.RoleReader;
+import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.InventoryKeys;
+import io.matriarch.inventory.internal.variable.KnownKeys;
+import io.matriarch.inventory.internal.variable.ParameterReader;
+import io.matriarch.inventory.internal.variable.TuningReader;
+import io.matriarch.inventory.internal.variable.TypedReader;
+import io.matriarch.inventory.internal.variable.Value;
+import io.matriarch.inventory.internal.variable.ValueParsers;
 import io.matriarch.inventory.yaml.YamlNode.Sequence;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.id.RoleName;

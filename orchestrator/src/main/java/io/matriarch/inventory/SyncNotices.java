@@ -1,5 +1,8 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.variable.Findings;
+import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.TypedReader;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.CrossZoneSync;

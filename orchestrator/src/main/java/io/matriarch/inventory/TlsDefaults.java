@@ -1,6 +1,7 @@
 package io.matriarch.inventory;
 
 import io.matriarch.inventory.InventoryNotice.Kind;
+import io.matriarch.inventory.internal.variable.Declarations;
 import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;

@@ -1,6 +1,10 @@
 package io.matriarch.inventory;
 
 import io.matriarch.inventory.InventoryNotice.Kind;
+import io.matriarch.inventory.internal.backup.BackupReader;
+import io.matriarch.inventory.internal.backup.DeclaredBackups;
+import io.matriarch.inventory.internal.backup.DefaultRetention;
+import io.matriarch.inventory.internal.variable.Declarations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.ArrayList;

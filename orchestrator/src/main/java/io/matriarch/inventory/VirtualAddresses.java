@@ -1,5 +1,7 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.variable.Findings;
+import io.matriarch.inventory.internal.variable.HostVariables;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.VirtualAddressSpec;

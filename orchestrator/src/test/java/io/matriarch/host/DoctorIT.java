@@ -3,6 +3,7 @@ package io.matriarch.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.host.internal.survey.Account;
 import io.matriarch.runtime.FreePort;
 import io.matriarch.ssh.SshKeys;
 import io.matriarch.testing.TestAuthority;

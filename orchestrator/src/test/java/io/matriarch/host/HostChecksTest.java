@@ -7,6 +7,9 @@ import static io.matriarch.host.Hosts.declared;
 import static io.matriarch.host.Hosts.ready;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.host.internal.survey.HostFacts;
+import io.matriarch.host.internal.survey.HostSpec;
+import io.matriarch.host.internal.survey.SurveyedHost;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

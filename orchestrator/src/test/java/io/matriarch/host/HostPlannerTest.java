@@ -10,6 +10,9 @@ import static io.matriarch.host.Hosts.ready;
 import static io.matriarch.host.Hosts.steps;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.host.internal.survey.NodeLayout;
+import io.matriarch.host.internal.survey.Plan;
+import io.matriarch.host.internal.survey.SurveyedHost;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,5 +1,13 @@
 package io.matriarch.host;
 
+import io.matriarch.host.internal.survey.HostFacts;
+import io.matriarch.host.internal.survey.HostSpec;
+import io.matriarch.host.internal.survey.NodeLayout;
+import io.matriarch.host.internal.survey.Plan;
+import io.matriarch.host.internal.survey.Sidecar;
+import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.SurveyedHost;
+import io.matriarch.host.internal.survey.Topology;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
 import java.time.Duration;
@@ -10,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Hosts 10.0.0.1 to 10.0.0.3, each with an instance of {@code pg} and a member of etcd, and facts about them. */
-final class Hosts {
+public final class Hosts {
 
     static final NodeLayout LAYOUT =
             new NodeLayout("postgres", "/var/lib/matriarch", Optional.empty(), Optional.empty(), "x86_64");
@@ -22,7 +30,7 @@ final class Hosts {
 
     private Hosts() {}
 
-    static InventorySource inventory(String text) {
+    public static InventorySource inventory(String text) {
         return switch (InventoryParser.parse("inventory.yml", text, Map.of())) {
             case InventoryReading.Accepted(var inventory) -> new InventorySource(inventory, text);
             case InventoryReading.Refused refused -> throw new AssertionError(refused.toString());
@@ -30,7 +38,7 @@ final class Hosts {
     }
 
     /** @param variables of the cluster, each as {@code key: value} */
-    static List<HostSpec> declared(String... variables) {
+    public static List<HostSpec> declared(String... variables) {
         var text = """
                 all:
                   children:
@@ -46,7 +54,7 @@ final class Hosts {
     }
 
     /** @param facts each as {@code kind|subject|answer}; they override those of a bare Debian host */
-    static SurveyedHost bare(HostSpec host, String... facts) {
+    public static SurveyedHost bare(HostSpec host, String... facts) {
         return with(host, Stream.concat(Stream.of(facts), BARE.stream()).toList());
     }
 
@@ -71,12 +79,12 @@ final class Hosts {
         return new SurveyedHost(host, HostFacts.parse(String.join("\n", facts).replace('|', '\t'), Duration.ZERO));
     }
 
-    static List<String> steps(Plan plan) {
+    public static List<String> steps(Plan plan) {
         return plan.steps().stream().map(Step::description).toList();
     }
 
     /** The warnings and errors, each as {@code SEVERITY check: message}. */
-    static List<String> problems(List<Finding> findings) {
+    public static List<String> problems(List<Finding> findings) {
         return findings.stream()
                 .filter(finding -> finding.severity() != Finding.Severity.OK)
                 .map(finding -> "%s %s: %s".formatted(finding.severity(), finding.check(), finding.message()))

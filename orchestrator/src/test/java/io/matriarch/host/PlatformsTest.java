@@ -2,6 +2,9 @@ package io.matriarch.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.host.internal.survey.HostSpec;
+import io.matriarch.host.internal.survey.Program;
+import io.matriarch.host.internal.survey.SurveyedHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.http.javadsl.model.headers.Connection;
 import akka.http.javadsl.settings.ServerSettings;
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.http.internal.route.Answers;
 import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.TlsContexts;
 import io.matriarch.tls.TlsEndpoint;

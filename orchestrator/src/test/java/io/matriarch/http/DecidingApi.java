@@ -16,15 +16,15 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** The API over clusters that record what is applied to them. */
-final class DecidingApi implements AutoCloseable {
+public final class DecidingApi implements AutoCloseable {
 
-    final TestApi server = TestApi.empty();
+    public final TestApi server = TestApi.empty();
 
-    DecidingApi() throws Exception {
+    public DecidingApi() throws Exception {
         server.clusters.react(this::accept);
     }
 
-    CompletionStage<CommandAnswer> accept(ClusterName cluster, ClusterCommand command) {
+    public CompletionStage<CommandAnswer> accept(ClusterName cluster, ClusterCommand command) {
         var events = new ArrayList<ClusterEvent>();
         if (command instanceof ClusterCommand.Apply(var spec)) {
             events.add(
@@ -38,27 +38,27 @@ final class DecidingApi implements AutoCloseable {
         return server.clusters.accepted(cluster, null, events.toArray(ClusterEvent[]::new));
     }
 
-    ClusterState state(ClusterName cluster) {
+    public ClusterState state(ClusterName cluster) {
         return server.clusters.at(cluster, Long.MAX_VALUE).state();
     }
 
     /** The line of a cluster with one host. */
-    static String cluster(String name, String address, String variables) {
+    public static String cluster(String name, String address, String variables) {
         return "'%s': {pg_cluster: %s, pg_seq: 1, pg_role: primary, %s},".formatted(address, name, variables);
     }
 
-    static String inventory(String hosts) {
+    public static String inventory(String hosts) {
         return "all: {hosts: {" + hosts + "}}";
     }
 
-    TestApi.Reply send(String path, String hosts, boolean dryRun) throws Exception {
+    public TestApi.Reply send(String path, String hosts, boolean dryRun) throws Exception {
         return server.post(
                 path,
                 new ObjectMapper()
                         .writeValueAsString(Map.of("file", "test.yml", "text", inventory(hosts), "dryRun", dryRun)));
     }
 
-    void apply(String hosts, int status) throws Exception {
+    public void apply(String hosts, int status) throws Exception {
         var reply = send("/v1/apply", hosts, false);
         assertThat(reply.status()).as(reply.response().body()).isEqualTo(status);
     }

@@ -1,5 +1,9 @@
 package io.matriarch.http;
 
+import io.matriarch.http.internal.route.Parameter;
+import io.matriarch.http.internal.route.Parameters;
+import io.matriarch.http.internal.route.Reply;
+import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.Problem;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,7 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The parameters and errors that a route has by its kind, added to those of its {@link Contract}. */
+/** The parameters and errors that a route has by its kind, added to those of its {@link io.matriarch.http.internal.route.Contract}. */
 final class RouteRules {
 
     private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ApplyPlanTest {
+public class ApplyPlanTest {
 
     private static final ClusterName ORDERS = new ClusterName("orders");
     private static final Instant T0 = Instant.EPOCH;
@@ -337,7 +337,7 @@ class ApplyPlanTest {
         return running(spec(text));
     }
 
-    static ClusterState running(ClusterSpec spec) {
+    public static ClusterState running(ClusterSpec spec) {
         var state = ClusterState.unknown(spec.name()).evolve(new ClusterRegistered(spec.name(), spec.settings(), T0));
         for (var instance : spec.instances()) {
             state = state.evolve(new InstanceAdded(instance, T0));

@@ -2,8 +2,9 @@ package io.matriarch.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.inventory.internal.backup.DeclaredBackups;
 import io.matriarch.protocol.id.DatabaseName;
-import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.internal.backup.BackrestOptions;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DrillSpec;

@@ -18,7 +18,7 @@ public final class Inventories {
     private Inventories() {}
 
     /** One cluster {@code orders} of three, with these lines among the variables of its group. */
-    static String ordersWith(String... variables) {
+    public static String ordersWith(String... variables) {
         return """
                 all:
                   children:
@@ -32,7 +32,7 @@ public final class Inventories {
                 """ + String.join("\n", variables).indent(8);
     }
 
-    static Inventory accepted(String text) {
+    public static Inventory accepted(String text) {
         return accepted(text, Map.of());
     }
 
@@ -57,11 +57,11 @@ public final class Inventories {
         return cluster(accepted(ordersWith(variables), files), "orders");
     }
 
-    static DeclaredCluster cluster(Inventory inventory, String name) {
+    public static DeclaredCluster cluster(Inventory inventory, String name) {
         return inventory.cluster(new ClusterName(name)).orElseThrow();
     }
 
-    static List<InventoryError> refused(String text) {
+    public static List<InventoryError> refused(String text) {
         return switch (InventoryParser.parse(FILE, text, Map.of())) {
             case Accepted ok -> fail("accepted: " + ok.inventory());
             case Refused no -> no.errors();
@@ -69,16 +69,16 @@ public final class Inventories {
     }
 
     /** The sentences of what is wrong, one an error. */
-    static ListAssert<String> assertErrors(String text) {
+    public static ListAssert<String> assertErrors(String text) {
         return assertThat(refused(text).stream().map(InventoryError::sentence).toList());
     }
 
     /** The only sentence of what is wrong. */
-    static void assertError(String text, String... parts) {
+    public static void assertError(String text, String... parts) {
         assertErrors(text).singleElement().asString().contains(parts);
     }
 
-    static ListAssert<String> assertNotices(Inventory inventory, InventoryNotice.Kind kind) {
+    public static ListAssert<String> assertNotices(Inventory inventory, InventoryNotice.Kind kind) {
         return assertThat(inventory.notices().stream()
                 .filter(notice -> notice.kind() == kind)
                 .map(InventoryNotice::sentence)

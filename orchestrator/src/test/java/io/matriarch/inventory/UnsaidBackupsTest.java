@@ -6,6 +6,7 @@ import static io.matriarch.inventory.Inventories.ordersWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.inventory.InventoryNotice.Kind;
+import io.matriarch.inventory.internal.backup.DeclaredBackups;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.id.ClusterName;

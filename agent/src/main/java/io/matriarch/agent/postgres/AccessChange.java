@@ -1,6 +1,9 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.server.Postmaster;
+import io.matriarch.agent.postgres.internal.server.Signal;
+import io.matriarch.agent.postgres.internal.server.Sql;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,5 +1,7 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.server.SuperuserSession;
+import io.matriarch.agent.postgres.internal.upgrade.UpgradeDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.runtime.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;

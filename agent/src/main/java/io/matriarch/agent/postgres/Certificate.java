@@ -2,6 +2,8 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.Commands.Ran;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

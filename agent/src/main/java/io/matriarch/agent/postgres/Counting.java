@@ -2,6 +2,10 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Counted;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.Postmaster;
+import io.matriarch.agent.postgres.internal.server.Signal;
+import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.protocol.id.Lsn;
 import java.io.IOException;
 import java.sql.Connection;

@@ -1,6 +1,9 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.internal.directory.DataReplacement;
+import io.matriarch.agent.postgres.internal.server.Mounts;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

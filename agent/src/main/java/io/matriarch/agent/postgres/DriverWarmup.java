@@ -1,6 +1,8 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.internal.parameter.PendingParameters;
+import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 

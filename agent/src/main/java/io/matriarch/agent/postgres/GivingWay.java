@@ -1,5 +1,9 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.server.Postmaster;
+import io.matriarch.agent.postgres.internal.server.ServerProcesses;
+import io.matriarch.agent.postgres.internal.server.Signal;
+import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;

@@ -1,8 +1,23 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.postgres.Configuration.StartAs;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.backup.BackrestFiles;
+import io.matriarch.agent.postgres.internal.discard.GivenUpFile;
+import io.matriarch.agent.postgres.internal.disk.DiskOverrides;
+import io.matriarch.agent.postgres.internal.parameter.AutoConfiguration;
+import io.matriarch.agent.postgres.internal.parameter.DeclaredParameters;
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
+import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
+import io.matriarch.agent.postgres.internal.server.MemberSettings;
+import io.matriarch.agent.postgres.internal.server.OwnerId;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
+import io.matriarch.agent.postgres.internal.server.ReplicationLogin;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.ServerTls;
+import io.matriarch.agent.postgres.internal.upgrade.UpgradeSettings;
+import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;

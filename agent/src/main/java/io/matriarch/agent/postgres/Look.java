@@ -1,5 +1,7 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.parameter.PendingParameters;
+import io.matriarch.agent.postgres.internal.server.ServerTls;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.Replay;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;

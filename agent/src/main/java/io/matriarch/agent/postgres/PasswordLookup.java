@@ -1,5 +1,7 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.catalog.PasswordLookupFunction;
+
 /**
  * What a database tells its pooler of roles that nobody has declared: how each proves who it is. PostgreSQL keeps that from everybody but
  * superusers, so a function of theirs answers, to one role only, and never about a superuser, a role that may copy everything, or one that

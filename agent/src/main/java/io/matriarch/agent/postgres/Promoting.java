@@ -1,6 +1,13 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.server.Durations;
+import io.matriarch.agent.postgres.internal.server.Postmaster;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.ServerProcesses;
+import io.matriarch.agent.postgres.internal.server.Signal;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.slot.PromotionSlot;
 import io.matriarch.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,22 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.postgres.Configuration.StartAs;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.directory.DataLayout;
+import io.matriarch.agent.postgres.internal.directory.DataReplacement;
+import io.matriarch.agent.postgres.internal.discard.QuarantineSummary;
+import io.matriarch.agent.postgres.internal.rejoin.Comparison;
+import io.matriarch.agent.postgres.internal.rejoin.RewindWal;
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
+import io.matriarch.agent.postgres.internal.server.Programs;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.wal.DataInspection;
+import io.matriarch.agent.postgres.internal.wal.OwnWal;
+import io.matriarch.agent.postgres.internal.wal.Quarantine;
+import io.matriarch.agent.postgres.internal.wal.Rewind;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;

@@ -1,6 +1,10 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.agent.postgres.internal.server.Postmaster;
+import io.matriarch.agent.postgres.internal.server.ServerProcesses;
+import io.matriarch.agent.postgres.internal.server.Signal;
+import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.protocol.id.Lsn;
 import java.io.IOException;
 import java.sql.Connection;

@@ -2,6 +2,10 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.server.SiteAdvert;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.site.SiteQuery;
+import io.matriarch.agent.postgres.internal.site.SiteSlot;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.site.PeerServer;

@@ -1,8 +1,13 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.postgres.Configuration.StartAs;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
+import io.matriarch.agent.postgres.internal.server.MemberSettings;
+import io.matriarch.agent.postgres.internal.server.ReplicationSlot;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.slot.SlotCopies;
+import io.matriarch.agent.postgres.internal.slot.SlotLedger;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.SlotReport;

@@ -1,6 +1,6 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.agent.postgres.internal.BackrestServer;
+import io.matriarch.agent.postgres.internal.backup.BackrestServer;
 import io.matriarch.protocol.agent.BackupSecrets;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.agent.postgres.Waiting;
-import io.matriarch.agent.postgres.internal.ProcessExit;
+import io.matriarch.agent.postgres.internal.server.ProcessExit;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
 import java.io.ByteArrayOutputStream;

@@ -3,6 +3,8 @@ package io.matriarch.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.backup.UnarchivedWal;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.agent.ArchiveReport.Backup;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.Supplies.Disk;

@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

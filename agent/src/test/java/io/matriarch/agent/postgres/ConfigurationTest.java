@@ -2,8 +2,10 @@ package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Configuration.StartAs;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
+import io.matriarch.agent.postgres.internal.server.Parameters;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.StandbySet;

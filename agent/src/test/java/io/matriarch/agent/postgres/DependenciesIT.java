@@ -4,7 +4,8 @@ import static io.matriarch.agent.postgres.Herd.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Fit;
-import io.matriarch.agent.postgres.internal.StandbyLimits;
+import io.matriarch.agent.postgres.internal.parameter.StandbyLimits;
+import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.DatabaseName;

@@ -2,9 +2,9 @@ package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.internal.DiscardRule;
-import io.matriarch.agent.postgres.internal.GivenUpParameter;
 import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.agent.postgres.internal.discard.DiscardRule;
+import io.matriarch.agent.postgres.internal.discard.GivenUpParameter;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;

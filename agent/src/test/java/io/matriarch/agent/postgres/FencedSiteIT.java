@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.testing.Eventually;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.internal.server.ServerProcesses;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.matriarch.agent.postgres;
 import static io.matriarch.agent.postgres.Herd.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.internal.DiscardRule;
-import io.matriarch.agent.postgres.internal.GivenUpParameter;
 import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.agent.postgres.internal.discard.DiscardRule;
+import io.matriarch.agent.postgres.internal.discard.GivenUpParameter;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -45,11 +46,11 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** Some real servers of one cluster, on loopback addresses 127.0.0.11 and up, in a directory of their own. */
-final class Herd implements AutoCloseable {
+public final class Herd implements AutoCloseable {
 
-    static final Duration LIMIT = Duration.ofSeconds(30);
-    static final Duration LOOK = Duration.ofSeconds(2);
-    static final Secret SUPERUSER_PASSWORD = new Secret("s3cret-of-the-superuser");
+    public static final Duration LIMIT = Duration.ofSeconds(30);
+    public static final Duration LOOK = Duration.ofSeconds(2);
+    public static final Secret SUPERUSER_PASSWORD = new Secret("s3cret-of-the-superuser");
     static final Secret REPLICATION_PASSWORD = new Secret("s3cret:of\\the-replicator");
 
     /** The bin directory of the PostgreSQL to test with; the newest installed if the property is not set. */
@@ -64,20 +65,20 @@ final class Herd implements AutoCloseable {
     }
 
     /** A server and how to reach it. */
-    record Animal(LocalPostgres server, ServerSettings settings, Home home) {
-        Upstream asUpstream() {
+    public record Animal(LocalPostgres server, ServerSettings settings, Home home) {
+        public Upstream asUpstream() {
             return new Upstream(
                     settings.instance().value(),
                     settings.address(),
                     settings.cluster().port());
         }
 
-        PostgresReport report() {
+        public PostgresReport report() {
             return server.observe(LOOK);
         }
 
         /** Another adapter of the same server, as after a restart of the agent. */
-        LocalPostgres afterAgentRestart() {
+        public LocalPostgres afterAgentRestart() {
             return Herd.server(home, settings);
         }
 
@@ -121,11 +122,11 @@ final class Herd implements AutoCloseable {
                     password);
         }
 
-        Connection superuser() throws SQLException {
+        public Connection superuser() throws SQLException {
             return connect("postgres", "postgres", SUPERUSER_PASSWORD.value());
         }
 
-        void execute(String... statements) {
+        public void execute(String... statements) {
             executeIn("postgres", statements);
         }
 
@@ -140,7 +141,7 @@ final class Herd implements AutoCloseable {
             }
         }
 
-        String query(String sql) {
+        public String query(String sql) {
             try (var connection = superuser();
                     var statement = connection.createStatement();
                     var row = statement.executeQuery(sql)) {
@@ -155,7 +156,7 @@ final class Herd implements AutoCloseable {
             return log.substring(Math.max(0, log.length() - 2000));
         }
 
-        String log() {
+        public String log() {
             try {
                 return Files.readString(home.logs().resolve("postgresql.log"));
             } catch (IOException e) {
@@ -165,11 +166,11 @@ final class Herd implements AutoCloseable {
     }
 
     /** Members that know each other; nothing is initialized. */
-    static Herd of(int size) {
+    public static Herd of(int size) {
         return of(size, "", ClusterSettings.defaults(), new TreeMap<>());
     }
 
-    static Herd of(int size, String deeper, ClusterSettings declared, SortedMap<RoleName, Secret> passwords) {
+    public static Herd of(int size, String deeper, ClusterSettings declared, SortedMap<RoleName, Secret> passwords) {
         return of(size, deeper, declared, passwords, BackupSecrets.NONE);
     }
 
@@ -224,7 +225,7 @@ final class Herd implements AutoCloseable {
     }
 
     /** The first leads, all others stream from it. */
-    static Herd streaming(int size) {
+    public static Herd streaming(int size) {
         var herd = of(size);
         try {
             herd.bootstrap(1);
@@ -239,7 +240,7 @@ final class Herd implements AutoCloseable {
     }
 
     /** Gives a member that has no data yet named settings of its own, as its agent would find them. */
-    Animal declare(int seq, Map<String, String> named) throws IOException {
+    public Animal declare(int seq, Map<String, String> named) throws IOException {
         var before = member(seq);
         before.server().close();
         var settings = before.settings().withCluster(before.settings().cluster().withNamed(new TreeMap<>(named)));
@@ -251,11 +252,11 @@ final class Herd implements AutoCloseable {
         return member(seq);
     }
 
-    Animal member(int seq) {
+    public Animal member(int seq) {
         return animals.get(seq - 1);
     }
 
-    void bootstrap(int seq) {
+    public void bootstrap(int seq) {
         var leader = member(seq);
         assertDone(leader.server().initialize(_ -> {}));
         assertDone(leader.server().startPrimary());
@@ -263,14 +264,14 @@ final class Herd implements AutoCloseable {
         assertDone(leader.server().converge());
     }
 
-    void join(int seq, int leader) {
+    public void join(int seq, int leader) {
         assertDone(member(seq).server().cloneFrom(member(leader).asUpstream(), progress -> {}));
         assertDone(member(seq).server().startStandby(member(leader).asUpstream()));
         awaitStreaming(seq, leader);
     }
 
     /** The standby streams and has all that the leader had. */
-    void awaitStreaming(int seq, int leader) {
+    public void awaitStreaming(int seq, int leader) {
         Eventually.asserting(LIMIT, () -> {
             var target = member(leader).report();
             var report = member(seq).report();
@@ -289,15 +290,15 @@ final class Herd implements AutoCloseable {
         });
     }
 
-    static void awaitState(Animal animal, ServerState state) {
+    public static void awaitState(Animal animal, ServerState state) {
         Eventually.asserting(LIMIT, () -> assertThat(animal.report().state()).isEqualTo(state));
     }
 
-    static void assertDone(Outcome outcome) {
+    public static void assertDone(Outcome outcome) {
         assertThat(outcome).isEqualTo(new Outcome.Done());
     }
 
-    static OsAccount account() {
+    public static OsAccount account() {
         return System.getProperty("user.name").equals("root")
                 ? OsAccount.switchingTo("postgres")
                 : OsAccount.ofThisProcess();

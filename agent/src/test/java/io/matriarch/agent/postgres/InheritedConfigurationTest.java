@@ -2,8 +2,12 @@ package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Configuration.StartAs;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
+import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
+import io.matriarch.agent.postgres.internal.server.Parameters;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.InstanceId;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.internal.IntegrityWork;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Secret;
@@ -36,7 +37,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** One real primary with an encrypted repository, and an orchestrator's part in its jobs. */
-final class JobFixture implements AutoCloseable {
+public final class JobFixture implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final BackupSpec ENCRYPTED = new BackupSpec(
@@ -57,13 +58,13 @@ final class JobFixture implements AutoCloseable {
                     .withPeriphery(Periphery.NONE.withBackups(Optional.of(ENCRYPTED))),
             new TreeMap<>(),
             new BackupSecrets(Optional.empty(), Optional.of(new Secret("right-key"))));
-    final Herd.Animal primary = herd.member(1);
-    final Backrest backups = new Backrest(primary.home(), Herd.account(), Ticker.system());
+    public final Herd.Animal primary = herd.member(1);
+    public final Backrest backups = new Backrest(primary.home(), Herd.account(), Ticker.system());
     final IntegrityWork work = backups.integrity().orElseThrow();
     volatile IntegrityReport report = IntegrityReport.NONE;
     private int jobs;
 
-    JobFixture() {
+    public JobFixture() {
         herd.bootstrap(1);
         work.start(primary::settings, () -> true, told -> report = told);
         primary.execute(
@@ -72,7 +73,7 @@ final class JobFixture implements AutoCloseable {
                 "VACUUM FREEZE ledger");
     }
 
-    Outcome backUp(BackupType type) {
+    public Outcome backUp(BackupType type) {
         return backups.take(primary.settings(), type, _ -> {});
     }
 
@@ -80,7 +81,7 @@ final class JobFixture implements AutoCloseable {
         return backups.look(primary.settings(), true);
     }
 
-    JobResult drill(boolean oldest, String... assertions) {
+    public JobResult drill(boolean oldest, String... assertions) {
         return run(new SideJob.Drill(
                 oldest,
                 1,
@@ -97,7 +98,7 @@ final class JobFixture implements AutoCloseable {
         return result;
     }
 
-    JobStatus until(SideJob.Work what, Predicate<JobStatus> reached) {
+    public JobStatus until(SideJob.Work what, Predicate<JobStatus> reached) {
         var job = new SideJob(new OperationId("job-" + ++jobs), what, Instant.EPOCH);
         Eventually.asserting(LIMIT, () -> {
             work.order(new JobOrders(List.of(job), report.prepared(), List.of(job), true, List.of()));
@@ -109,14 +110,14 @@ final class JobFixture implements AutoCloseable {
         return report.job(job.id()).orElseThrow();
     }
 
-    void dropAll() {
+    public void dropAll() {
         Eventually.asserting(LIMIT, () -> {
             work.order(JobOrders.NONE);
             assertThat(report.jobs()).isEmpty();
         });
     }
 
-    List<Path> leftovers() {
+    public List<Path> leftovers() {
         try {
             return ServerFiles.siblings(primary.home().data(), ".");
         } catch (IOException e) {
@@ -125,7 +126,7 @@ final class JobFixture implements AutoCloseable {
     }
 
     /** Returns the name of the segment. */
-    String archiveSegment() {
+    public String archiveSegment() {
         primary.execute("INSERT INTO ledger VALUES (0)");
         var name = primary.query("SELECT pg_walfile_name(pg_switch_wal())");
         Eventually.asserting(
@@ -136,25 +137,25 @@ final class JobFixture implements AutoCloseable {
     }
 
     /** The last file of the repository whose path has that part. */
-    Path stored(String part) throws IOException {
+    public Path stored(String part) throws IOException {
         return repository().stream()
                 .filter(file -> file.toString().contains(part))
                 .toList()
                 .getLast();
     }
 
-    List<Path> repository() throws IOException {
+    public List<Path> repository() throws IOException {
         try (var tree = Files.walk(primary.home().directory().resolve("backup"))) {
             return tree.filter(Files::isRegularFile).sorted().toList();
         }
     }
 
-    String fileOf(String relation) {
+    public String fileOf(String relation) {
         return primary.query("SELECT pg_relation_filepath('%s')".formatted(relation));
     }
 
     /** A second call repairs the file. */
-    static void flipByte(Path file) throws IOException {
+    public static void flipByte(Path file) throws IOException {
         var bytes = Files.readAllBytes(file);
         bytes[bytes.length / 2 + 3000] ^= 1;
         Files.write(file, bytes);

@@ -3,6 +3,8 @@ package io.matriarch.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.login.internal.LoginProbe;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.Signal;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;

@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.internal.ProcessExit;
+import io.matriarch.agent.postgres.internal.server.ProcessExit;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;

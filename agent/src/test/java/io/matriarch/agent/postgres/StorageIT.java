@@ -3,6 +3,9 @@ package io.matriarch.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.Tablespaces;
+import io.matriarch.agent.postgres.internal.wal.Quarantine;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.BackupSpec;

@@ -3,6 +3,13 @@ package io.matriarch.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.agent.postgres.internal.parameter.AutoConfiguration;
+import io.matriarch.agent.postgres.internal.rejoin.BaseBackup;
+import io.matriarch.agent.postgres.internal.server.ControlBytes;
+import io.matriarch.agent.postgres.internal.server.ControlFile;
+import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.agent.postgres.internal.server.ScramVerifier;
+import io.matriarch.agent.postgres.internal.wal.Quarantine;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.FixedParameters;

@@ -3,6 +3,14 @@ package io.matriarch.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.agent.postgres.internal.directory.DataReplacement;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.upgrade.RelationFork;
+import io.matriarch.agent.postgres.internal.upgrade.UpgradeArchive;
+import io.matriarch.agent.postgres.internal.upgrade.UpgradeControlData;
+import io.matriarch.agent.postgres.internal.upgrade.UpgradeDirectories;
+import io.matriarch.agent.postgres.internal.upgrade.UpgradeLayout;
+import io.matriarch.agent.postgres.internal.upgrade.UpgradeWriteCheck;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;

@@ -10,6 +10,7 @@ import static io.matriarch.protocol.upgrade.UpgradeStep.UPGRADE;
 import static io.matriarch.protocol.upgrade.UpgradeStep.VERIFY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.io.IOException;
 import java.nio.file.Path;

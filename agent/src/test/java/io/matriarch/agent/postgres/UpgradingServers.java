@@ -4,6 +4,8 @@ import static io.matriarch.agent.postgres.Herd.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.agent.postgres.internal.server.ControlBytes;
+import io.matriarch.agent.postgres.internal.server.ControlFile;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Epoch;
@@ -24,18 +26,18 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** A real primary and standby, on which a test orders the steps of an upgrade to PostgreSQL 18 as an orchestrator would. */
-final class UpgradingServers implements AutoCloseable {
+public final class UpgradingServers implements AutoCloseable {
 
-    static final int TO = 18;
+    public static final int TO = 18;
     private static final OperationId UPGRADE = new OperationId("op");
 
     final Herd herd;
-    final Herd.Animal primary;
-    final Herd.Animal standby;
+    public final Herd.Animal primary;
+    public final Herd.Animal standby;
     private final int from;
     private Optional<UpgradedData> upgraded = Optional.empty();
 
-    UpgradingServers(int from, Path newBin, Map<String, String> parameters) throws IOException {
+    public UpgradingServers(int from, Path newBin, Map<String, String> parameters) throws IOException {
         this.from = from;
         var usual = ClusterSettings.defaults().withMajorVersion(from);
         var declared = Herd.declared(usual, usual.port(), List.of(), List.of(), new TreeMap<>(parameters));
@@ -51,7 +53,7 @@ final class UpgradingServers implements AutoCloseable {
     }
 
     /** See upgrade_programs in scripts/postgresql-versions.sh. Without that version the test is skipped. */
-    static Path bin(int major) throws IOException {
+    public static Path bin(int major) throws IOException {
         var cache = System.getenv()
                 .getOrDefault(
                         "MATRIARCH_POSTGRESQL_CACHE",
@@ -64,7 +66,7 @@ final class UpgradingServers implements AutoCloseable {
         return found.orElseThrow();
     }
 
-    void build() {
+    public void build() {
         herd.bootstrap(1);
         herd.join(2, 1);
     }
@@ -82,18 +84,18 @@ final class UpgradingServers implements AutoCloseable {
     }
 
     /** Returns the step's notes. */
-    String succeeds(Herd.Animal member, UpgradeStep step) {
+    public String succeeds(Herd.Animal member, UpgradeStep step) {
         var result = run(member, step);
         assertThat(result.failure()).as(step.word()).isEmpty();
         return String.join("\n", result.notes());
     }
 
     /** Returns the reason. */
-    String fails(Herd.Animal member, UpgradeStep step) {
+    public String fails(Herd.Animal member, UpgradeStep step) {
         return run(member, step).failure().orElseThrow(() -> new AssertionError(step.word() + " has succeeded"));
     }
 
-    void stop() throws IOException {
+    public void stop() throws IOException {
         assertDone(primary.server().stop(Herd.LIMIT));
         var checkpoint = control(primary).checkpoint();
         Eventually.asserting(
@@ -103,7 +105,7 @@ final class UpgradingServers implements AutoCloseable {
         assertDone(standby.server().stop(Herd.LIMIT));
     }
 
-    void start() {
+    public void start() {
         assertDone(primary.server().startPrimary());
         Herd.awaitState(primary, ServerState.RUNNING);
         assertDone(primary.server().converge());

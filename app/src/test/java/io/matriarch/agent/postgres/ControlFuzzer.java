@@ -1,5 +1,8 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.server.ControlBytes;
+import io.matriarch.agent.postgres.internal.server.ControlFile;
+import io.matriarch.agent.postgres.internal.wal.WalFiles;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

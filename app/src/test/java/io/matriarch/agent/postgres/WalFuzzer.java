@@ -1,5 +1,10 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.server.ControlFile;
+import io.matriarch.agent.postgres.internal.wal.ShutdownRecord;
+import io.matriarch.agent.postgres.internal.wal.WalEnd;
+import io.matriarch.agent.postgres.internal.wal.WalFiles;
+import io.matriarch.agent.postgres.internal.wal.WalRecords;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;

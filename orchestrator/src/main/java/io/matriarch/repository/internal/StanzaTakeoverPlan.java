@@ -1,6 +1,6 @@
 package io.matriarch.repository.internal;
 
-import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.internal.backup.BackrestOptions;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.internal.backup.SystemArchive;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.agent.postgres.internal.backup.AsyncArchiver;
+import io.matriarch.agent.postgres.internal.backup.BackrestFiles;
 import io.matriarch.inventory.Inventories;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.OperationId;
@@ -19,9 +21,9 @@ import java.util.ArrayList;
 import java.util.TreeMap;
 
 /** Real servers with the backups of an inventory. The first is the primary, and has a table {@code t}. */
-record BackedUpHerd(Herd herd, StoreServers stores) implements AutoCloseable {
+public record BackedUpHerd(Herd herd, StoreServers stores) implements AutoCloseable {
 
-    static BackedUpHerd of(StoreServers stores, String... variables) {
+    public static BackedUpHerd of(StoreServers stores, String... variables) {
         var declared = Inventories.orders(variables);
         var settings = ClusterSettings.defaults()
                 .withPeriphery(Periphery.NONE.withBackups(
@@ -38,27 +40,27 @@ record BackedUpHerd(Herd herd, StoreServers stores) implements AutoCloseable {
         }
     }
 
-    Herd.Animal primary() {
+    public Herd.Animal primary() {
         return herd.member(1);
     }
 
-    BackrestFiles files() {
+    public BackrestFiles files() {
         return new BackrestFiles(primary().home());
     }
 
-    PostgresServer.Outcome backup(BackupType type) {
+    public PostgresServer.Outcome backup(BackupType type) {
         return new Backrest(primary().home(), Herd.account(), Ticker.system())
                 .take(primary().settings(), type, _ -> {});
     }
 
-    String backrest(int repository, String... words) {
+    public String backrest(int repository, String... words) {
         var command = new ArrayList<>(files().commandIn(repository, primary().settings(), words));
         command.add("--repo=" + repository);
         return stores.run(command);
     }
 
     /** Oldest first, as {@code pgbackrest info} has them. */
-    JsonNode backups(int repository) throws IOException {
+    public JsonNode backups(int repository) throws IOException {
         return new ObjectMapper()
                 .readTree(backrest(repository, "--output=json", "info"))
                 .path(0)
@@ -66,12 +68,12 @@ record BackedUpHerd(Herd herd, StoreServers stores) implements AutoCloseable {
     }
 
     /** Adds a row, and returns the WAL segment that has it, closed. */
-    String commitAndSwitch() {
+    public String commitAndSwitch() {
         primary().execute("INSERT INTO t VALUES (1)");
         return primary().query("SELECT pg_walfile_name(pg_switch_wal())");
     }
 
-    void awaitArchived(int repository, String... segments) {
+    public void awaitArchived(int repository, String... segments) {
         Eventually.asserting(Herd.LIMIT, () -> {
             var names = backrest(repository, "--recurse", "repo-ls", "archive");
             for (var segment : segments) {
@@ -80,7 +82,7 @@ record BackedUpHerd(Herd herd, StoreServers stores) implements AutoCloseable {
         });
     }
 
-    void awaitNoBacklog() {
+    public void awaitNoBacklog() {
         Eventually.asserting(
                 Herd.LIMIT,
                 () -> assertThat(primary()

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.inventory.Inventories;
 import io.matriarch.inventory.InventoryError;
-import io.matriarch.protocol.internal.BackrestVersion;
+import io.matriarch.protocol.internal.backup.BackrestVersion;
 import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.repository.internal.RepositoryCheck;

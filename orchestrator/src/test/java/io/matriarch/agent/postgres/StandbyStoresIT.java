@@ -2,7 +2,8 @@ package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.internal.BackrestServer;
+import io.matriarch.agent.postgres.internal.backup.BackrestServer;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.spec.BackupType;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.runtime.FreePort;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
@@ -23,22 +25,22 @@ import javax.crypto.spec.SecretKeySpec;
 import org.assertj.core.api.Assertions;
 
 /** Real object stores and an sshd on loopback. Each method starts one and returns the inventory's options for it. */
-final class StoreServers implements AutoCloseable {
+public final class StoreServers implements AutoCloseable {
 
     /** Valid as MinIO's password, as Azure's key in Base64, and as a passphrase. */
     static final String SECRET = "c2VjcmV0LW9mLXRoZS1zdG9yZQ==";
 
-    final Path directory = Files.createTempDirectory("stores-");
+    public final Path directory = Files.createTempDirectory("stores-");
 
     private final List<Process> servers = new ArrayList<>();
 
-    StoreServers() throws IOException {
+    public StoreServers() throws IOException {
         Herd.account().own(directory);
         sh(
                 "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost -keyout private.key -out public.crt");
     }
 
-    String minio() throws IOException {
+    public String minio() throws IOException {
         var port = freePort();
         start(
                 port,
@@ -154,12 +156,12 @@ final class StoreServers implements AutoCloseable {
     }
 
     /** To the server that was started last. */
-    void signal(String name) {
+    public void signal(String name) {
         sh("kill -s %s %d".formatted(name, servers.getLast().pid()));
     }
 
     /** As PostgreSQL's account. */
-    String sh(String script) {
+    public String sh(String script) {
         return run(List.of("sh", "-c", script));
     }
 

@@ -8,6 +8,8 @@ import static io.matriarch.testing.SpecialText.sh;
 import static io.matriarch.testing.SpecialText.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.Inventories;
 import io.matriarch.protocol.agent.DriftReport;

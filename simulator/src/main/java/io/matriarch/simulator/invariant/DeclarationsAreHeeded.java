@@ -13,6 +13,11 @@ import io.matriarch.simulator.history.Happening.BoundsDeclared;
 import io.matriarch.simulator.history.Happening.EventPersisted;
 import io.matriarch.simulator.history.Happening.StandbysRecorded;
 import io.matriarch.simulator.history.Happening.Told;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Declared;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Terms;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

@@ -14,6 +14,9 @@ import io.matriarch.simulator.fault.FaultArea;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.EventPersisted;
 import io.matriarch.simulator.history.Happening.JournalRead;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 import java.time.Duration;
 
 /** While a leader is suspected for long and nobody replaces it, whoever reads the journal learns there what is waited for. */

@@ -3,6 +3,8 @@ package io.matriarch.simulator.invariant;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -16,6 +16,8 @@ import io.matriarch.simulator.history.Happening.EventPersisted;
 import io.matriarch.simulator.history.Happening.FenceEnded;
 import io.matriarch.simulator.history.Happening.LinkSought;
 import io.matriarch.simulator.history.Happening.WorkEnded;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;

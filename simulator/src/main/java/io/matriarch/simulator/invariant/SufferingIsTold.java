@@ -7,6 +7,10 @@ import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.FaultEnded;
 import io.matriarch.simulator.history.Trouble;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Terms;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 import java.time.Duration;
 import java.util.Optional;
 

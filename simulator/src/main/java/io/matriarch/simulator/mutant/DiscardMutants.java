@@ -6,7 +6,7 @@ import java.util.List;
 /** The rewinds by which ordinary commands destroyed acknowledged commits in Matriarch 0.3.0. */
 final class DiscardMutants {
     private static final int MOST_SEEDS = 5;
-    private static final String RULE = "agent.postgres.internal.DiscardRule#";
+    private static final String RULE = "agent.postgres.internal.discard.DiscardRule#";
     private static final Mutation FOLLOWS_ANY_UPSTREAM = Mutation.replaceCall(
             RULE + "after", "protocol.internal.discard.GivenUp#and", "simulator.mutant.RepairHooks#everythingGivenUp");
     private static final Mutation FORGETS_OWN_WRITES = Mutation.alwaysReturn(RULE + "wroteItself", Constants.FALSE);
@@ -21,14 +21,14 @@ final class DiscardMutants {
                         "remove-and-apply-after-a-failover",
                         // The stale primary acknowledges a write before any member is rewound.
                         Invariant.LOSS_WITHIN_RPO,
-                        Mutation.alwaysReturn("cluster.AdoptionProgress#react", Constants.EMPTY),
+                        Mutation.alwaysReturn("cluster.internal.journal.AdoptionProgress#react", Constants.EMPTY),
                         Mutation.alwaysReturn(RULE + "covers", Constants.TRUE)),
                 mutant(
                         "old-journal-undoes-a-promotion",
                         "an old journal adopts a promoted cluster as a standby cluster, and it is rewound",
                         "old-journal-after-a-promotion",
                         Invariant.COMMITS_VANISH_ONLY_BY_DECISION,
-                        Mutation.alwaysReturn("cluster.FoundCluster#isPromoted", Constants.FALSE),
+                        Mutation.alwaysReturn("cluster.internal.journal.FoundCluster#isPromoted", Constants.FALSE),
                         FORGETS_OWN_WRITES,
                         FOLLOWS_ANY_UPSTREAM),
                 mutant(

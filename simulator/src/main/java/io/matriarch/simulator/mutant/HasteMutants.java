@@ -48,7 +48,10 @@ final class HasteMutants {
                         "a parameter rollout completes before every instance has reloaded",
                         drawn("parameters-changed"),
                         Invariant.NO_OPERATION_STUCK,
-                        callYields("cluster.RolloutProgress#missing", "java.util.stream.Stream#findFirst", EMPTY)),
+                        callYields(
+                                "cluster.internal.rollout.RolloutProgress#missing",
+                                "java.util.stream.Stream#findFirst",
+                                EMPTY)),
                 mutant(
                         "guarded-data-deleted",
                         "the data of an instance is deleted although pg_safeguard forbids it",

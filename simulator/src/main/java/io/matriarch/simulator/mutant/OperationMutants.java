@@ -16,19 +16,19 @@ final class OperationMutants {
                         "a rollback is not cancelled when its fallback is lost",
                         "rollback-loses-its-fallback",
                         Invariant.OUTAGE_WITHIN_RTO,
-                        Mutation.alwaysReturn("cluster.UpgradeRollback#cancel", Constants.EMPTY)),
+                        Mutation.alwaysReturn("cluster.internal.upgrade.UpgradeRollback#cancel", Constants.EMPTY)),
                 mutant(
                         "rollback-without-an-exit",
                         "a rollback that has lost the upgraded hosts cannot be forced",
                         "rollback-loses-the-upgraded-hosts",
                         Invariant.NO_OPERATION_STUCK,
-                        Mutation.alwaysReturn("cluster.UpgradeRollback#force", Constants.EMPTY)),
+                        Mutation.alwaysReturn("cluster.internal.upgrade.UpgradeRollback#force", Constants.EMPTY)),
                 mutant(
                         "adoption-waits-for-its-primary",
                         "an adoption suspends failover until its lost primary is back",
                         "adoption-loses-its-primary",
                         Invariant.OUTAGE_WITHIN_RTO,
-                        Mutation.alwaysReturn("cluster.HandoverRecovery#events", Constants.NO_ONE)),
+                        Mutation.alwaysReturn("cluster.internal.handover.HandoverRecovery#events", Constants.NO_ONE)),
                 mutant(
                         "task-without-a-deadline",
                         "a task waits for a lost host beyond its deadline",

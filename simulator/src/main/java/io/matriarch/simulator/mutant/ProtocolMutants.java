@@ -70,7 +70,7 @@ final class ProtocolMutants {
                         "a parameter rollout completes although a restart failed",
                         kept("parameters-meet-a-full-disk"),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("cluster.RolloutProgress#failure", EMPTY)),
+                        alwaysReturn("cluster.internal.rollout.RolloutProgress#failure", EMPTY)),
                 mutant(
                         "agent-left-behind",
                         "the agent of a removed instance keeps running",

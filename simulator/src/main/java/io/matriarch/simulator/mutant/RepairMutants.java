@@ -115,7 +115,10 @@ final class RepairMutants {
                         "a cascading standby keeps streaming from a standby that has yet to be cloned from the new primary",
                         kept("relay-replaced-after-a-promotion-by-hand"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
-                        callYields("cluster.Relays#asSoonAsTheyFollow", "failover.NodeView#hasStreamedFrom", TRUE)),
+                        callYields(
+                                "cluster.internal.common.Relays#asSoonAsTheyFollow",
+                                "failover.NodeView#hasStreamedFrom",
+                                TRUE)),
                 repair(
                         "wal-not-kept-for-the-absent",
                         "a new primary retains WAL only for standbys that are streaming",
@@ -187,7 +190,7 @@ final class RepairMutants {
                         "a brief interruption of streaming marks a standby as unavailable",
                         drawn("replication-broken"),
                         Invariant.NO_FLAPPING,
-                        alwaysReturn("cluster.MembershipProgress#isOutOfTouch", TRUE)),
+                        alwaysReturn("cluster.internal.common.MembershipProgress#isOutOfTouch", TRUE)),
                 stability(
                         "restarted-for-ever",
                         "a primary that fails to start is restarted indefinitely and never replaced",
@@ -207,13 +210,13 @@ final class RepairMutants {
                         "a standby is restarted for a parameter change while no other standby is streaming",
                         kept("parameters-leave-a-standby"),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("cluster.RolloutProgress#isEnoughWithout", TRUE)),
+                        alwaysReturn("cluster.internal.rollout.RolloutProgress#isEnoughWithout", TRUE)),
                 stability(
                         "absence-untold",
                         "a standby whose host is down is never recorded as unavailable",
                         strike(1, 2, 30, new Fault.HostCrashed(Target.STANDBY)),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        alwaysReturn("cluster.MembershipProgress#isOutOfTouch", FALSE)),
+                        alwaysReturn("cluster.internal.common.MembershipProgress#isOutOfTouch", FALSE)),
                 stability(
                         "gives-way-to-the-absent",
                         "a primary is demoted for a switchover whose candidate has become unavailable",

@@ -15,10 +15,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** How a told story ended. */
-final class FakeTruth implements Truth {
+public final class FakeTruth implements Truth {
 
     Optional<ClusterView> view;
-    List<ClusterEvent> journal;
+    public List<ClusterEvent> journal;
     Set<InstanceId> writable = new TreeSet<>();
     Set<InstanceId> running = new TreeSet<>();
     Set<InstanceId> leftovers = new TreeSet<>();
@@ -27,7 +27,7 @@ final class FakeTruth implements Truth {
     Map<InstanceId, List<String>> slots = new TreeMap<>();
     Map<InstanceId, List<String>> slotsOfTheAbsent = new TreeMap<>();
     Optional<String> holder;
-    Optional<String> misread = Optional.empty();
+    public Optional<String> misread = Optional.empty();
 
     private FakeTruth(List<ClusterEvent> journal) {
         this.journal = new ArrayList<>(journal);
@@ -37,7 +37,7 @@ final class FakeTruth implements Truth {
     }
 
     /** All is well: {@code leader} leads, all others stream from it. */
-    static FakeTruth led(InstanceId leader, List<ClusterEvent> journal) {
+    public static FakeTruth led(InstanceId leader, List<ClusterEvent> journal) {
         var truth = new FakeTruth(journal);
         truth.holder = Optional.of(leader.value());
         truth.writable.add(leader);

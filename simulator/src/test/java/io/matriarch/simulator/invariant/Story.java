@@ -59,13 +59,13 @@ import java.util.Optional;
  * A history told by a test, as a sequence of sentences, and judged by all checkers. It begins with a cluster of three that is whole:
  * {@link #A} leads in epoch 1 on timeline 1, holds the key, and the others stream.
  */
-final class Story {
+public final class Story {
 
     static final ClusterName CLUSTER = new ClusterName("pg-test");
-    static final InstanceId A = new InstanceId(CLUSTER, 1);
-    static final InstanceId B = new InstanceId(CLUSTER, 2);
-    static final InstanceId C = new InstanceId(CLUSTER, 3);
-    static final String ORCHESTRATOR = "orchestrator-1";
+    public static final InstanceId A = new InstanceId(CLUSTER, 1);
+    public static final InstanceId B = new InstanceId(CLUSTER, 2);
+    public static final InstanceId C = new InstanceId(CLUSTER, 3);
+    public static final String ORCHESTRATOR = "orchestrator-1";
     private static final String PERSISTENCE_ID = "cluster|pg-test";
     private static final String WRITER = ORCHESTRATOR + " #1";
 
@@ -100,22 +100,22 @@ final class Story {
     }
 
     /** From now on {@code instance} has WAL to there on its disk; none has any data otherwise. */
-    Story has(InstanceId instance, long end) {
+    public Story has(InstanceId instance, long end) {
         disks.put(instance, new Lsn(end));
         return this;
     }
 
     /** Nothing has happened. */
-    static Story begin() {
+    public static Story begin() {
         return new Story(ClusterSettings.defaults());
     }
 
     /** The cluster is whole, at ten seconds. */
-    static Story ofAWholeCluster() {
+    public static Story ofAWholeCluster() {
         return ofAWholeCluster(ClusterSettings.defaults());
     }
 
-    static Story inQuorumMode() {
+    public static Story inQuorumMode() {
         return ofAWholeCluster(
                 ClusterSettings.defaults().withBounds(ClusterSettings.defaults().rto(), 0));
     }
@@ -145,24 +145,24 @@ final class Story {
         return story.at(10).happens(new Happening.Built());
     }
 
-    Story at(double seconds) {
+    public Story at(double seconds) {
         var at = Math.round(seconds * 1e9);
         assertThat(at).as("time goes on").isGreaterThanOrEqualTo(nowNanos);
         nowNanos = at;
         return this;
     }
 
-    Instant now() {
+    public Instant now() {
         return VirtualTime.START.plusNanos(nowNanos);
     }
 
-    OperationId operation() {
+    public OperationId operation() {
         operations++;
         return new OperationId("op-" + operations);
     }
 
     /** {@code instance} is declared a replica with these tags. */
-    Story tags(InstanceId instance, boolean nofailover, boolean nosync, int priority) {
+    public Story tags(InstanceId instance, boolean nofailover, boolean nosync, int priority) {
         var tags = new PatroniTags(
                 nofailover, false, nosync, false, Optional.empty(), Optional.of(priority), Optional.empty());
         var spec = new InstanceSpec(
@@ -173,22 +173,22 @@ final class Story {
         return persists(new InstanceRedeclared(spec, now()));
     }
 
-    Story happens(Happening happening) {
+    public Story happens(Happening happening) {
         checkers.on(nowNanos, happening);
         return this;
     }
 
-    Story persists(ClusterEvent event) {
+    public Story persists(ClusterEvent event) {
         journal.add(event);
         return happens(new Happening.EventPersisted(PERSISTENCE_ID, ++sequence, WRITER, event));
     }
 
     /** A write that is sent and acknowledged now. */
-    Story acknowledges(InstanceId by, int timeline, long end) {
+    public Story acknowledges(InstanceId by, int timeline, long end) {
         return acknowledges(by, timeline, end, nowNanos / 1e9);
     }
 
-    Story acknowledges(InstanceId by, int timeline, long end, double sentSeconds) {
+    public Story acknowledges(InstanceId by, int timeline, long end, double sentSeconds) {
         return happens(new Happening.WriteAcknowledged(
                 ++write, by, new Timeline(timeline), new Lsn(end), Math.round(sentSeconds * 1e9)));
     }
@@ -202,7 +202,7 @@ final class Story {
     }
 
     /** And it keeps WAL for all others, as it should. */
-    Story becomesWritable(InstanceId instance, int timeline, int parent, long forkedAt) {
+    public Story becomesWritable(InstanceId instance, int timeline, int parent, long forkedAt) {
         return happens(new Happening.BecameWritable(
                         instance, new Timeline(timeline), new Timeline(parent), new Lsn(forkedAt)))
                 .happens(new Happening.WalKept(
@@ -210,58 +210,58 @@ final class Story {
                         List.of(A, B, C).stream().map(InstanceId::slotName).toList()));
     }
 
-    Story ceases(InstanceId instance) {
+    public Story ceases(InstanceId instance) {
         return happens(new Happening.CeasedToBeWritable(instance, "it was killed"));
     }
 
-    Story streams(InstanceId instance, InstanceId upstream) {
+    public Story streams(InstanceId instance, InstanceId upstream) {
         return streams(instance, upstream, instance.value());
     }
 
-    Story streams(InstanceId instance, InstanceId upstream, String name) {
+    public Story streams(InstanceId instance, InstanceId upstream, String name) {
         return happens(new Happening.StreamingBegan(instance, upstream, name));
     }
 
-    Story pledges(InstanceId instance, int epoch) {
+    public Story pledges(InstanceId instance, int epoch) {
         return happens(new Happening.PledgeSaved(
                 instance, new Pledge(new Epoch(epoch), Optional.empty(), Optional.empty(), List.of())));
     }
 
     /** Its agent has on disk what it was told. */
-    Story pledges(InstanceId instance, Assignment goal) {
+    public Story pledges(InstanceId instance, Assignment goal) {
         return happens(new Happening.PledgeSaved(
                 instance, new Pledge(goal.epoch(), Optional.of(goal), Optional.empty(), List.of())));
     }
 
     /** To follow the second instance in that epoch. */
-    static Assignment follow(int epoch, boolean ready) {
+    public static Assignment follow(int epoch, boolean ready) {
         return new Assignment.Follow(new Epoch(epoch), B, new NodeAddress("10.0.0.2"), 5432, ready, Optional.empty());
     }
 
-    Story works(InstanceId instance, int epoch, ServerWork work) {
+    public Story works(InstanceId instance, int epoch, ServerWork work) {
         return happens(new Happening.WorkBegun(instance, work, new Epoch(epoch)));
     }
 
-    Story takesKey(InstanceId instance, int epoch) {
+    public Story takesKey(InstanceId instance, int epoch) {
         return happens(new Happening.KeyTaken(instance.value(), new Epoch(epoch), ++revision));
     }
 
-    Story losesKey(InstanceId instance) {
+    public Story losesKey(InstanceId instance) {
         return happens(new Happening.KeyGone(instance.value(), "expired", ++revision));
     }
 
-    Story tells(InstanceId instance, ToAgent message) {
+    public Story tells(InstanceId instance, ToAgent message) {
         return happens(new Happening.Told(ORCHESTRATOR, instance, message));
     }
 
-    Story begins(Fault fault, InstanceId... on) {
+    public Story begins(Fault fault, InstanceId... on) {
         var planned = new PlannedFault(Duration.ofNanos(nowNanos), Duration.ofSeconds(100), fault);
         faults.add(planned);
         return happens(new Happening.FaultBegan(planned, String.join(", ", names(on))));
     }
 
     /** The fault that began last ends. */
-    Story ends() {
+    public Story ends() {
         return happens(new Happening.FaultEnded(faults.removeLast(), ""));
     }
 
@@ -270,12 +270,12 @@ final class Story {
     }
 
     /** The orchestrator hears from a standby that runs. */
-    Story hearsStandby(InstanceId id, long position) {
+    public Story hearsStandby(InstanceId id, long position) {
         return hears(id, 1, Optional.empty(), server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), position));
     }
 
     /** The orchestrator hears from a standby that streams, and when a message last came from upstream. */
-    Story hearsStreaming(InstanceId id, long position, Duration silence) {
+    public Story hearsStreaming(InstanceId id, long position, Duration silence) {
         var standby = server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), position);
         var upstream = new PostgresReport.Upstream(
                 Optional.of(new NodeAddress("10.0.0.1")), true, Optional.of(silence), Optional.of(new Lsn(position)));
@@ -297,11 +297,11 @@ final class Story {
     }
 
     /** The orchestrator hears that a server has ended, and where its WAL does. */
-    Story hearsCrashed(InstanceId id, long endOfWal) {
+    public Story hearsCrashed(InstanceId id, long endOfWal) {
         return hears(id, 1, Optional.empty(), server(ServerState.CRASHED, Optional.empty(), endOfWal));
     }
 
-    Story hearsPrimary(InstanceId id, int epoch, long position) {
+    public Story hearsPrimary(InstanceId id, int epoch, long position) {
         return hears(
                 id,
                 epoch,
@@ -319,7 +319,7 @@ final class Story {
     }
 
     /** The orchestrator hears from a leader that these stream from it. */
-    Story hearsPrimaryServing(InstanceId id, int epoch, InstanceId... standbys) {
+    public Story hearsPrimaryServing(InstanceId id, int epoch, InstanceId... standbys) {
         var links = Arrays.stream(standbys)
                 .map(standby -> new PostgresReport.StandbyLink(
                         standby.value(), "streaming", Optional.empty(), Optional.empty(), Optional.empty()))
@@ -343,12 +343,12 @@ final class Story {
     }
 
     /** The orchestrator hears that a standby has pledged. */
-    Story hearsPledge(InstanceId id, int epoch) {
+    public Story hearsPledge(InstanceId id, int epoch) {
         return hearsPledge(id, epoch, 100);
     }
 
     /** The orchestrator hears that a standby has pledged, and where its WAL ends. */
-    Story hearsPledge(InstanceId id, int epoch, long position) {
+    public Story hearsPledge(InstanceId id, int epoch, long position) {
         return hears(
                 id,
                 epoch,
@@ -358,7 +358,7 @@ final class Story {
     }
 
     /** The same, and that nothing is left on its disk. */
-    Story hearsPledgeWithoutRoom(InstanceId id, int epoch, long position) {
+    public Story hearsPledgeWithoutRoom(InstanceId id, int epoch, long position) {
         var full = Optional.of(new Supplies.Disk(0, 1L << 40));
         return hears(
                 id,
@@ -370,7 +370,7 @@ final class Story {
     }
 
     /** The orchestrator hears from a standby what keeps it from leading. */
-    Story hearsObstacle(InstanceId id, String obstacle) {
+    public Story hearsObstacle(InstanceId id, String obstacle) {
         return happens(new Happening.Heard(
                 ORCHESTRATOR,
                 new AgentReport(
@@ -386,7 +386,7 @@ final class Story {
     }
 
     /** The orchestrator hears from a standby that etcd does not. */
-    Story hearsOutOfReachOfEtcd(InstanceId id, long position) {
+    public Story hearsOutOfReachOfEtcd(InstanceId id, long position) {
         return hears(
                 id,
                 1,
@@ -397,7 +397,7 @@ final class Story {
     }
 
     /** The orchestrator hears from a standby how a work has ended. */
-    Story hearsOutcome(InstanceId id, AgentReport.Outcome outcome) {
+    public Story hearsOutcome(InstanceId id, AgentReport.Outcome outcome) {
         return happens(new Happening.Heard(
                 ORCHESTRATOR,
                 new AgentReport(
@@ -418,7 +418,7 @@ final class Story {
     }
 
     /** The orchestrator hears from a standby that it has consented to what the leader asked when etcd was away. */
-    Story hearsConsent(InstanceId id, Appeal appeal) {
+    public Story hearsConsent(InstanceId id, Appeal appeal) {
         return happens(new Happening.Heard(
                 ORCHESTRATOR,
                 new AgentReport(
@@ -439,7 +439,7 @@ final class Story {
     }
 
     /** The orchestrator hears from a standby that is on that timeline. */
-    Story hearsStandbyOn(int timeline, InstanceId id, long position) {
+    public Story hearsStandbyOn(int timeline, InstanceId id, long position) {
         return hears(
                 id,
                 1,
@@ -448,7 +448,7 @@ final class Story {
     }
 
     /** The orchestrator hears from a leader that comes up and does not say yet where its WAL ends. */
-    Story hearsStarting(InstanceId id) {
+    public Story hearsStarting(InstanceId id) {
         return hears(
                 id,
                 1,
@@ -457,7 +457,7 @@ final class Story {
     }
 
     /** The orchestrator hears from {@code id}, which has accepted that epoch. */
-    Story hears(InstanceId id, int accepted, PostgresReport server) {
+    public Story hears(InstanceId id, int accepted, PostgresReport server) {
         return hears(id, accepted, Optional.empty(), server);
     }
 
@@ -499,7 +499,7 @@ final class Story {
     }
 
     @SuppressWarnings("OptionalUsedAsFieldOrParameterType") // as reports have it
-    static PostgresReport server(ServerState state, Optional<ServerRole> role, long position) {
+    public static PostgresReport server(ServerState state, Optional<ServerRole> role, long position) {
         return server(state, role, 1, Optional.of(position));
     }
 
@@ -519,34 +519,34 @@ final class Story {
                 Optional.empty());
     }
 
-    Story suspects(InstanceId leader) {
+    public Story suspects(InstanceId leader) {
         var unwell = new Evidence.PostgresUnhealthy(leader, "PostgreSQL is starting", now());
         return persists(new LeaderSuspected(new Epoch(1), leader, now(), List.of(unwell), now()));
     }
 
-    Story defers(InstanceId leader) {
+    public Story defers(InstanceId leader) {
         return persists(
                 new FailoverDeferred(new Epoch(1), leader, "lease-held", "the leader key is held", List.of(), now()));
     }
 
     /** {@code to} is chosen in that epoch, on that evidence. */
-    Story decides(int epoch, InstanceId from, InstanceId to, Evidence... evidence) {
+    public Story decides(int epoch, InstanceId from, InstanceId to, Evidence... evidence) {
         return decidedAt(now(), epoch, from, to, evidence);
     }
 
     /** The first of them is chosen in that epoch, and the event says so much of each. */
-    Story decides(int epoch, InstanceId from, CandidateVerdict... candidates) {
+    public Story decides(int epoch, InstanceId from, CandidateVerdict... candidates) {
         return decidedAt(now(), epoch, from, candidates[0].instance(), List.of(), List.of(candidates));
     }
 
     /** {@code to} is to take over from a leader that is well. */
-    Story switchesOver(int epoch, InstanceId from, InstanceId to) {
+    public Story switchesOver(int epoch, InstanceId from, InstanceId to) {
         var chosen = new CandidateVerdict(to, Verdict.CHOSEN, "", Optional.empty(), Optional.empty(), Optional.empty());
         return persists(new SwitchoverStarted(operation(), new Epoch(epoch), from, to, List.of(chosen), now()));
     }
 
     /** It was so at {@code decision}, and is in the journal now. */
-    Story decidedAt(Instant decision, int epoch, InstanceId from, InstanceId to, Evidence... evidence) {
+    public Story decidedAt(Instant decision, int epoch, InstanceId from, InstanceId to, Evidence... evidence) {
         var chosen = new CandidateVerdict(
                 to, Verdict.CHOSEN, "the best", Optional.empty(), Optional.empty(), Optional.empty());
         return decidedAt(decision, epoch, from, to, List.of(evidence), List.of(chosen));
@@ -572,13 +572,13 @@ final class Story {
                 decision));
     }
 
-    Story completes(int epoch, InstanceId leader, int timeline) {
+    public Story completes(int epoch, InstanceId leader, int timeline) {
         return persists(
                 new FailoverCompleted(operation(), new Epoch(epoch), leader, new Timeline(timeline), List.of(), now()));
     }
 
     /** The old leader is gone, {@code to} takes over as it should, at {@code forkedAt}. */
-    Story failsOver(InstanceId from, InstanceId to, int epoch, long forkedAt) {
+    public Story failsOver(InstanceId from, InstanceId to, int epoch, long forkedAt) {
         return suspects(from)
                 .ceases(from)
                 .losesKey(from)
@@ -592,35 +592,35 @@ final class Story {
                 .completes(epoch, to, epoch);
     }
 
-    Story heals() {
+    public Story heals() {
         return happens(new Happening.Healed());
     }
 
     /** The trial ends, and the world is as {@code truth} says. */
-    Story end(FakeTruth truth) {
+    public Story end(FakeTruth truth) {
         happens(new Happening.TrialEnded());
         checkers.end(truth);
         return this;
     }
 
     /** The trial ends with {@code leader} leading and all others streaming from it. */
-    Story endsWellUnder(InstanceId leader) {
+    public Story endsWellUnder(InstanceId leader) {
         return end(FakeTruth.led(leader, journal));
     }
 
-    List<ClusterEvent> journal() {
+    public List<ClusterEvent> journal() {
         return journal;
     }
 
-    ClusterState state() {
+    public ClusterState state() {
         return journal.stream().reduce(ClusterState.unknown(CLUSTER), ClusterState::evolve, (a, b) -> b);
     }
 
-    Checkers checkers() {
+    public Checkers checkers() {
         return checkers;
     }
 
-    void violates(Invariant invariant, String... words) {
+    public void violates(Invariant invariant, String... words) {
         assertThat(violations).filteredOn(v -> v.invariant() == invariant).isNotEmpty();
         assertThat(violations)
                 .filteredOn(v -> v.invariant() == invariant)
@@ -629,12 +629,12 @@ final class Story {
     }
 
     /** Nothing at all is wrong with it. */
-    Story violatesNothing() {
+    public Story violatesNothing() {
         assertThat(violations).isEmpty();
         return this;
     }
 
-    Story keeps(Invariant invariant) {
+    public Story keeps(Invariant invariant) {
         assertThat(violations).filteredOn(v -> v.invariant() == invariant).isEmpty();
         return this;
     }

@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres.internal;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.discard.DiscardRule;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
@@ -71,7 +72,7 @@ public interface WalStorage {
     /** Copies that WAL of a stopped server to quarantine. */
     Outcome quarantine(DiscardedWal wal);
 
-    /** Sets {@link GivenUpParameter} on the running server. */
+    /** Sets {@link io.matriarch.agent.postgres.internal.discard.GivenUpParameter} on the running server. */
     Outcome publish(Timeline timeline, GivenUp givenUp);
 
     /** The same with what {@code source} has published; fails unless that is for {@code timeline}. */

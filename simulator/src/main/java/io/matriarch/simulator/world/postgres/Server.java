@@ -1,7 +1,7 @@
 package io.matriarch.simulator.world.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.postgres.internal.GivenUpParameter;
+import io.matriarch.agent.postgres.internal.discard.GivenUpParameter;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.history.Happening;

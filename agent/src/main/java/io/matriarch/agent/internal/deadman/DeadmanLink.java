@@ -1,0 +1,328 @@
+package io.matriarch.agent.internal.deadman;
+
+import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.deadman.Wire;
+import io.matriarch.agent.deadman.Wire.Order;
+import io.matriarch.agent.postgres.Waiting;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The way to the deadman: tells it what was said last, and starts another one when it is gone, or does not answer. Nobody waits for
+ * that: who wants to know hears what is acknowledged.
+ */
+public final class DeadmanLink implements Guardian {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeadmanLink.class);
+
+    /** The least time for an answer; see {@link #answerPatienceNanos}. */
+    private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(1);
+
+    private static final Duration LONGEST_PATIENCE = Duration.ofSeconds(6);
+    private static final Duration START_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration BETWEEN_CALLS = Duration.ofMillis(20);
+    private static final Duration BETWEEN_STARTS = Duration.ofMillis(500);
+
+    /** A connection whose greeting has been heard. */
+    private record Line(Wire wire, Wire.Greeting greeting) {}
+
+    private final DeadmanProcess process;
+    private final Waiting waiting;
+    private final Thread keeper;
+    private final GrowingPatience patience;
+    private LongConsumer listener = _ -> {};
+
+    // All that follows is guarded by this.
+    private Optional<Line> line = Optional.empty();
+    private Order told = new Order(0, new Vigil.Rest());
+    /** Whichever acknowledges an order from this on guards the vigil of now. */
+    private long vigilBegan;
+
+    private long sent;
+    private long unansweredSinceNanos;
+    private long acknowledged;
+
+    /** The deadline that the deadman has acknowledged last. */
+    private Optional<Long> guardedUntil = Optional.empty();
+
+    private boolean closed;
+
+    public DeadmanLink(DeadmanProcess process, Waiting waiting) {
+        this.process = process;
+        this.waiting = waiting;
+        patience = new GrowingPatience(waiting.ticker());
+        keeper = Thread.ofPlatform().daemon().name("deadman").unstarted(this::keep);
+    }
+
+    @Override
+    public Vigil begin(LongConsumer acknowledged) {
+        listener = acknowledged;
+        var found = call();
+        found.ifPresentOrElse(
+                there -> LOG.info(
+                        "found the watchdog, process {}", there.greeting().processId()),
+                () -> LOG.info("no watchdog process is running"));
+        var vigil = found.map(there -> there.greeting().vigil()).orElse(new Vigil.Unwatched());
+        synchronized (this) {
+            // If it dies before this agent has seen anything, the next one is told the same.
+            told = new Order(1, found.isPresent() ? vigil : new Vigil.Rest());
+            found.ifPresent(this::connected);
+        }
+        keeper.start();
+        return vigil;
+    }
+
+    @Override
+    public synchronized void tell(Vigil vigil) {
+        var number = told.number() + 1;
+        if (!(told.vigil() instanceof Vigil.Guard)) {
+            vigilBegan = number;
+        }
+        told = new Order(number, vigil);
+        notifyAll();
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
+    }
+
+    private boolean isGuarding() {
+        return line.isPresent() && told.vigil() instanceof Vigil.Guard && acknowledged >= vigilBegan;
+    }
+
+    // The keeper's thread
+
+    private void keep() {
+        while (!isClosed()) {
+            try {
+                for (var order = next(); order.isPresent(); order = next()) {
+                    send(order.get());
+                }
+            } catch (InterruptedException ended) {
+                Thread.currentThread().interrupt();
+                return;
+            } catch (RuntimeException broken) {
+                // No descriptor left, say: without a next attempt PostgreSQL could never be writable again.
+                LOG.error(
+                        "cannot keep the watchdog process running: a primary is killed at its write deadline", broken);
+                waiting.until(waiting.deadline(BETWEEN_STARTS), BETWEEN_CALLS, this::isClosed);
+            }
+        }
+    }
+
+    /** The next order to send, over a line that is there; empty at the end. */
+    private Optional<Order> next() throws InterruptedException {
+        while (true) {
+            synchronized (this) {
+                if (closed) {
+                    return Optional.empty();
+                }
+                // Orders to one that is stopped would fill its socket, and block this thread.
+                if (line.isPresent() && sent < told.number() && !isUnansweredFor(ANSWER_PATIENCE.toNanos())) {
+                    return Optional.of(told);
+                }
+                if (line.isPresent() && !isSilent()) {
+                    var answerDue = acknowledged < sent;
+                    var before = waiting.ticker().nanos();
+                    wait(answerDue ? BETWEEN_CALLS.toMillis() : 0);
+                    if (answerDue) {
+                        discardPauseSince(before);
+                    }
+                    continue;
+                }
+                hangUp();
+            }
+            replace();
+        }
+    }
+
+    /** If the agent itself was paused, the answer may be waiting to be read. */
+    private void discardPauseSince(long beforeNanos) {
+        var now = waiting.ticker().nanos();
+        if (now - beforeNanos > ANSWER_PATIENCE.toNanos() / 2) {
+            unansweredSinceNanos = now;
+        }
+    }
+
+    /** A deadman that is only slow is left alone for three quarters of the time that its deadline leaves; the rest is for its replacement. */
+    private long answerPatienceNanos() {
+        long spare = guardedUntil
+                .map(until -> (until - unansweredSinceNanos) / 4 * 3)
+                .orElse(0L);
+        return Math.max(
+                Math.min(spare, LONGEST_PATIENCE.toNanos()),
+                patience.of(ANSWER_PATIENCE).toNanos());
+    }
+
+    private boolean isSilent() {
+        return isUnansweredFor(answerPatienceNanos());
+    }
+
+    private boolean isUnansweredFor(long nanos) {
+        return acknowledged < sent && waiting.ticker().nanos() - unansweredSinceNanos > nanos;
+    }
+
+    private void send(Order order) {
+        Optional<Line> there;
+        synchronized (this) {
+            there = line;
+            if (acknowledged == sent) {
+                unansweredSinceNanos = waiting.ticker().nanos();
+            }
+            sent = order.number();
+        }
+        try {
+            if (there.isPresent()) {
+                there.get().wire().say(order);
+            }
+        } catch (IOException gone) {
+            there.ifPresent(this::lost);
+        }
+    }
+
+    private void replace() throws InterruptedException {
+        Vigil vigil;
+        synchronized (this) {
+            vigil = told.vigil();
+        }
+        patience.lost();
+        try {
+            if (!process.endAll(waiting)) {
+                LOG.error("cannot kill the watchdog process");
+            }
+            process.start(vigil.line());
+            var until = waiting.ticker().nanos() + patience.of(START_PATIENCE).toNanos();
+            var found = call();
+            while (found.isEmpty() && waiting.ticker().nanos() - until < 0) {
+                waiting.pause().pause(BETWEEN_CALLS);
+                found = call();
+            }
+            if (found.isPresent()) {
+                LOG.info(
+                        "started the watchdog, process {}",
+                        found.get().greeting().processId());
+                synchronized (this) {
+                    found.ifPresent(this::connected);
+                }
+                return;
+            }
+            LOG.error("the watchdog process was started but does not respond");
+        } catch (IOException unable) {
+            LOG.error("cannot start the watchdog process: {}", unable.getMessage());
+        }
+        waiting.pause().pause(BETWEEN_STARTS);
+    }
+
+    /** The write deadline of the watchdog process that listens there, if it has one. Gives it no order. */
+    public static Optional<Long> deadlineAt(Path socket) {
+        var found = call(socket, LONGEST_PATIENCE);
+        found.ifPresent(there -> there.wire().close());
+        return found.flatMap(there ->
+                there.greeting().vigil() instanceof Vigil.Guard(var until) ? Optional.of(until) : Optional.empty());
+    }
+
+    private Optional<Line> call() {
+        return call(process.socket(), patience.of(ANSWER_PATIENCE));
+    }
+
+    /** Connects; empty when nobody is there who says what a deadman says. */
+    private static Optional<Line> call(Path socket, Duration timeout) {
+        SocketChannel channel;
+        try {
+            channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
+        } catch (IOException nobody) {
+            return Optional.empty();
+        }
+        var wire = new Wire(channel);
+        var greeting = new CompletableFuture<Optional<Wire.Greeting>>();
+        Thread.ofVirtual().start(() -> {
+            try {
+                greeting.complete(wire.greeting());
+            } catch (IOException gone) {
+                greeting.complete(Optional.empty());
+            }
+        });
+        try {
+            var heard = greeting.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            if (heard.isPresent()) {
+                return Optional.of(new Line(wire, heard.get()));
+            }
+        } catch (ExecutionException | TimeoutException silent) {
+            LOG.warn("the process on the watchdog socket does not respond");
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+        }
+        wire.close();
+        return Optional.empty();
+    }
+
+    // The line
+
+    private void connected(Line there) {
+        if (closed) {
+            there.wire().close();
+            return;
+        }
+        line = Optional.of(there);
+        sent = 0;
+        acknowledged = 0;
+        Thread.ofVirtual().name("deadman").start(() -> hear(there));
+    }
+
+    private void hear(Line there) {
+        try {
+            for (var order = there.wire().order();
+                    order.isPresent();
+                    order = there.wire().order()) {
+                heard(there, order.get());
+            }
+        } catch (IOException gone) {
+            LOG.debug("lost the connection to the watchdog process", gone);
+        }
+        lost(there);
+    }
+
+    private synchronized void heard(Line there, Order order) {
+        if (line.filter(there::equals).isPresent()) {
+            acknowledged = Math.max(acknowledged, order.number());
+            unansweredSinceNanos = waiting.ticker().nanos();
+            guardedUntil =
+                    order.vigil() instanceof Vigil.Guard(var deadline) ? Optional.of(deadline) : Optional.empty();
+            if (order.vigil() instanceof Vigil.Guard(var until) && isGuarding()) {
+                listener.accept(until);
+            }
+            notifyAll();
+        }
+    }
+
+    private synchronized void lost(Line there) {
+        if (!closed && line.filter(there::equals).isPresent()) {
+            LOG.warn("lost the watchdog, process {}", there.greeting().processId());
+            hangUp();
+            notifyAll();
+        }
+    }
+
+    private void hangUp() {
+        line.ifPresent(there -> there.wire().close());
+        line = Optional.empty();
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        hangUp();
+        notifyAll();
+    }
+}

@@ -1,0 +1,86 @@
+package io.matriarch.agent.internal.deadman;
+
+import io.matriarch.agent.deadman.DeadmanMain;
+import io.matriarch.agent.postgres.Waiting;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * How the deadman of one instance is started and ended.
+ *
+ * @param socket where it listens
+ * @param data the data directory
+ * @param agent the agent's directory
+ */
+public record DeadmanProcess(Path socket, Path data, Path agent) {
+
+    /** With the agent's directory beside the data directory. */
+    public DeadmanProcess(Path socket, Path data) {
+        this(socket, data, data.resolveSibling("agent"));
+    }
+
+    private static final Duration KILL_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration BETWEEN_KILLS = Duration.ofMillis(5);
+
+    /**
+     * Starts one in a session of its own.
+     *
+     * @param vigil what it shall do until it is told something else
+     */
+    public void start(String vigil) throws IOException {
+        var command = new ArrayList<>(List.of("setsid"));
+        command.addAll(WatchdogProgram.command(agent));
+        command.addAll(List.of(socket.toString(), data.toString(), vigil));
+        var builder = new ProcessBuilder(command)
+                // Below where its agent works: who looks for all that belongs to this instance finds it.
+                .directory(agent().toFile())
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        agent().resolve("deadman.log").toFile()));
+        builder.environment().keySet().removeIf(name -> name.contains("JAVA") || name.contains("JDK"));
+        builder.start();
+    }
+
+    /**
+     * Kills all there are, frozen ones too: one that wakes up later would keep to a deadline of long ago.
+     *
+     * @return false when one is left
+     */
+    public boolean endAll(Waiting waiting) {
+        return waiting.until(waiting.deadline(KILL_PATIENCE), BETWEEN_KILLS, () -> {
+            var left = all();
+            left.forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
+            return left.isEmpty();
+        });
+    }
+
+    /** Those who wait to be reaped have no command line any more. */
+    private List<Long> all() {
+        try (var processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
+            var found = new ArrayList<Long>();
+            for (var process : processes) {
+                if (isOne(process)) {
+                    found.add(Long.parseLong(process.getFileName().toString()));
+                }
+            }
+            return found;
+        } catch (IOException e) {
+            throw new IllegalStateException("/proc cannot be read: without it no process can be found", e);
+        }
+    }
+
+    private boolean isOne(Path process) {
+        try {
+            var words = List.of(Files.readString(process.resolve("cmdline")).split("\0", -1));
+            return words.contains(DeadmanMain.class.getName()) && words.contains(data.toString());
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+}

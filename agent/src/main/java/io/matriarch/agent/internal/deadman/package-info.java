@@ -1,0 +1,5 @@
+/** Starts the watchdog process and gives it the write deadline. Open {@link DeadmanLink} first. */
+@NullMarked
+package io.matriarch.agent.internal.deadman;
+
+import org.jspecify.annotations.NullMarked;

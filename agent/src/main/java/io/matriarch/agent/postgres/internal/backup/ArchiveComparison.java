@@ -1,0 +1,197 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.agent.postgres.TimelineHistory;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
+import io.matriarch.agent.postgres.internal.wal.Timelines;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.backup.BackrestOptions;
+import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.recovery.internal.WalPath;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Compares one repository with the primary's WAL position, and archives again what it lacks and pg_wal still has. */
+final class ArchiveComparison {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ArchiveComparison.class);
+    private static final int MOST_GAPS = 4;
+
+    /** Beyond that much the archive's queue would drop them again. */
+    private static final int MOST_OFFERED = 128;
+
+    private final Path data;
+    private final ServerFiles files;
+    private final BackrestRepository repository;
+
+    /** The first of the files that were last offered again. If it is still missing once PostgreSQL is past it, that has not helped. */
+    private String offered = "";
+
+    /** @param backupNeeded why what is committed now cannot be restored from this repository */
+    record Result(
+            List<ArchiveHealth.Gap> gaps,
+            Optional<String> backupNeeded,
+            List<ArchiveHealth.DamagedBackup> damagedBackups,
+            boolean archives) {}
+
+    private List<ArchiveHealth.Gap> known = List.of();
+
+    /** The gap to report if the backups of that system vanish. */
+    private Optional<Map.Entry<SystemIdentifier, String>> oldestWal = Optional.empty();
+
+    private Optional<String> emptiedFrom = Optional.empty();
+
+    ArchiveComparison(Path data, ServerFiles files, BackrestRepository repository) {
+        this.data = data;
+        this.files = files;
+        this.repository = repository;
+    }
+
+    /**
+     * Expiry deletes WAL while it is listed, so a new gap counts only if a second reading has it too.
+     *
+     * @param archiver as it was before this call
+     * @param archives whether WAL reaches the repository now
+     */
+    synchronized Result compare(
+            SystemIdentifier system, Archiver.Status archiver, boolean archives, BackupSpec declared)
+            throws IOException {
+        var history = new HistoryFiles(data, files).read(archiver.timeline());
+        var archive = read(system);
+        if (archive.filter(found -> !known.containsAll(gaps(pathOf(found, history), archiver)))
+                .isPresent()) {
+            archive = read(system);
+        }
+        if (archive.isEmpty()) {
+            emptiedFrom = oldestWal.filter(seen -> seen.getKey().equals(system)).map(Map.Entry::getValue);
+            return new Result(
+                    emptied(true).toList(),
+                    Optional.of(repository.name() + " has no backup")
+                            .filter(_ -> declared.beginsByItself() || emptiedFrom.isPresent()),
+                    List.of(),
+                    archives);
+        }
+        var first = archive.get().backups().getFirst();
+        oldestWal = Optional.of(Map.entry(
+                system,
+                archive.get()
+                        .segmentName(
+                                first.timeline(),
+                                archive.get().segmentOf(first.backup().from()))));
+        return compare(
+                archive.get(),
+                history,
+                archiver,
+                archives,
+                !BackrestOptions.repository(declared, repository.number()).containsKey("path"));
+    }
+
+    private Stream<ArchiveHealth.Gap> emptied(boolean open) {
+        return emptiedFrom.map(segment -> new ArchiveHealth.Gap(repository.name(), segment, open)).stream();
+    }
+
+    /** @param isPerHost then the timelines of other primaries are in their repositories, and are no gap */
+    private Result compare(
+            SystemArchive archive,
+            TimelineHistory history,
+            Archiver.Status archiver,
+            boolean archives,
+            boolean isPerHost)
+            throws IOException {
+        var path = pathOf(archive, history);
+        if (archives && !archive.forks().containsAll(Timelines.forks(Timelines.of(path)))) {
+            var name = TimelineHistory.fileName(history.current());
+            if (!UnarchivedWal.offerAgain(data, name)) {
+                files.touch(data.resolve("pg_wal/archive_status").resolve(name + ".ready"));
+            }
+        }
+        var sound = soundOn(path);
+        var isRepaired = archives
+                && !sound.isEmpty()
+                && offerAgain(path, path.reach(sound.getLast()).end(), archiver.nextSegment(archive.segmentBytes()));
+        known = gaps(path, archiver);
+        var gaps = known.stream().filter(gap -> !(gap.open() && isRepaired)).toList();
+        var damaged = archive.backups().reversed().stream()
+                .takeWhile(SystemArchive.StoredBackup::damaged)
+                .limit(3)
+                .map(ArchiveHealth.DamagedBackup::of)
+                .toList();
+        var needed = gaps.stream()
+                .filter(ArchiveHealth.Gap::open)
+                .findFirst()
+                .map(gap -> "the WAL archive in %s has a gap from %s".formatted(gap.repository(), gap.segment()))
+                .or(() -> Optional.of(repository.name() + " has no backup on the primary's timeline history")
+                        .filter(_ -> sound.isEmpty()))
+                .or(() -> Optional.of("the last backup in %s has checksum errors".formatted(repository.name()))
+                        .filter(_ -> !damaged.isEmpty()));
+        var written = Stream.concat(
+                        Stream.of(history.current()), archive.wal().stream().map(SystemArchive.WalRun::timeline))
+                .map(timeline -> "%08X".formatted(timeline.value()))
+                .toList();
+        var own = gaps.stream().filter(gap -> !isPerHost || written.stream().anyMatch(gap.segment()::startsWith));
+        return new Result(Stream.concat(emptied(false), own).toList(), needed, damaged, archives);
+    }
+
+    private Optional<SystemArchive> read(SystemIdentifier system) throws IOException {
+        var read = repository.read();
+        if (read.problem().isPresent()) {
+            throw new IOException(read.problem().get());
+        }
+        return read.archives().stream()
+                .filter(archive -> archive.system().equals(system))
+                .findFirst();
+    }
+
+    private static WalPath pathOf(SystemArchive archive, TimelineHistory history) {
+        return WalPath.to(history.current(), archive.withForks(Timelines.forks(history)));
+    }
+
+    private static List<SystemArchive.StoredBackup> soundOn(WalPath path) {
+        return path.archive().backups().stream()
+                .filter(stored -> !stored.damaged() && path.passes(stored))
+                .toList();
+    }
+
+    private List<ArchiveHealth.Gap> gaps(WalPath path, Archiver.Status archiver) {
+        var ends = soundOn(path).stream()
+                .map(stored -> path.reach(stored).end())
+                .distinct()
+                .toList();
+        return ends.reversed().stream()
+                .filter(end -> end < archiver.nextSegment(path.archive().segmentBytes()))
+                .limit(MOST_GAPS)
+                .map(end -> new ArchiveHealth.Gap(repository.name(), path.nameOf(end), end.equals(ends.getLast())))
+                .toList()
+                .reversed();
+    }
+
+    /** A standby marks what it receives as archived, so this is also how a new primary archives what the old one had not. */
+    private boolean offerAgain(WalPath path, long first, long limit) throws IOException {
+        if (first >= limit || offered.equals(path.nameOf(first))) {
+            offered = first >= limit && !offered.equals(path.nameOf(first)) ? "" : offered;
+            return false;
+        }
+        offered = path.nameOf(first);
+        var missing = LongStream.range(first, limit)
+                .filter(segment -> !path.has(segment))
+                .limit(MOST_OFFERED)
+                .mapToObj(path::nameOf)
+                .toList();
+        for (var name : missing) {
+            if (!UnarchivedWal.offerAgain(data, name)) {
+                return !name.equals(offered);
+            }
+        }
+        LOG.info("archiving {} WAL files again that {} lacks, from {}", missing.size(), repository.name(), offered);
+        return true;
+    }
+}

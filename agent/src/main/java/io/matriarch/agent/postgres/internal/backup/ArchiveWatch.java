@@ -1,0 +1,213 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.agent.postgres.OsAccount;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.wal.DataInspection;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.runtime.Deadline;
+import io.matriarch.runtime.Ticker;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The agent's regular look at its repositories: it makes them ready for a primary, and finds what is missing in them. */
+public final class ArchiveWatch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ArchiveWatch.class);
+    private static final Duration LONGEST_HANDOVER = Duration.ofSeconds(10);
+    private static final Duration ANSWER = Duration.ofSeconds(3);
+
+    private final Home home;
+    private final ServerFiles files;
+    private final Ticker ticker;
+    private final Archiver archiver;
+    private final DataInspection inspection;
+    private final PageDamage damage;
+    private final StanzaOwnership ownership;
+    private final BackupRetries retries;
+    private final Map<BackrestRepository, ArchiveComparison> comparisons = new ConcurrentHashMap<>();
+    private volatile Optional<Seen> seen = Optional.empty();
+
+    private record Seen(ArchiveHealth health, long generation) {}
+
+    public ArchiveWatch(Home home, OsAccount account, Waiting waiting, BackupRetries retries) {
+        this.home = home;
+        this.retries = retries;
+        ticker = waiting.ticker();
+        files = new ServerFiles(account);
+        archiver = new Archiver(home, waiting);
+        inspection = DataInspection.of(home, account);
+        damage = new PageDamage(home, files);
+        ownership = new StanzaOwnership(home, account);
+    }
+
+    /** As of the last look as primary. */
+    public Optional<ArchiveHealth> health() {
+        return seen.map(last -> new ArchiveHealth(
+                last.health().gaps(),
+                last.health().backupNeeded().filter(_ -> retries.mayAsk(last.generation())),
+                last.health().damagedBackups(),
+                last.health().archivedAt()));
+    }
+
+    /** @param hasRoom whether WAL may be written to repository 1 or 2 */
+    public ArchiveReport asStandby(
+            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, IntPredicate hasRoom)
+            throws IOException {
+        seen = Optional.empty();
+        var reports = new ArrayList<ArchiveReport>();
+        for (var repository : repositories) {
+            // A standby has to know whether it may archive before it is promoted.
+            var stanza = repository.info();
+            reports.add(
+                    ownership.owns(settings, repository, stanza)
+                            ? report(settings, stanza)
+                            : stanza.report(inspection.system()));
+        }
+        // The successor at the other site archives to another stanza.
+        var isDemoted = SitePair.isIn(settings.cluster())
+                && settings.cluster().inside().upstream().isPresent();
+        var local = repositories.stream()
+                .filter(one -> (isDemoted || !backups.isRemote(one.number())) && hasRoom.test(one.number()))
+                .filter(ownership::mayPush)
+                .toList();
+        return !local.isEmpty() && archiveOwed(settings, local)
+                ? report(settings, repositories.getFirst().info())
+                : reports.getFirst();
+    }
+
+    public ArchiveReport asPrimary(
+            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, IntPredicate hasRoom) {
+        var generation = retries.generation();
+        var status = archiver.status(settings);
+        var system = inspection.system();
+        var troubles = new ArrayList<String>();
+        var reports = new ArrayList<ArchiveReport>();
+        var results = new ArrayList<ArchiveComparison.Result>();
+        // With two, PostgreSQL also fails for the one that is down, while the other gets its WAL.
+        var archives = status.filter(known -> !known.off() && (!known.failing() || repositories.size() > 1))
+                .isPresent();
+        var unarchived = 0;
+        comparisons.keySet().retainAll(repositories);
+        for (var repository : repositories) {
+            var isWritable = hasRoom.test(repository.number());
+            try {
+                var stanza = isWritable || !ownership.mayPush(repository)
+                        ? ownership.makeReady(settings, repository)
+                        : repository.info();
+                reports.add(report(settings, stanza));
+                if (status.filter(known -> StanzaOwnership.awaitsWal(stanza, known.timeline()))
+                        .isPresent()) {
+                    unarchived++;
+                }
+                if (status.isPresent() && system.isPresent()) {
+                    results.add(comparisons
+                            .computeIfAbsent(repository, _ -> new ArchiveComparison(home.data(), files, repository))
+                            .compare(system.get(), status.get(), archives && isWritable, backups));
+                }
+            } catch (IOException e) {
+                troubles.add((repositories.size() > 1 ? repository.name() + ": " : "") + e.getMessage());
+                if (e instanceof StanzaOwnership.NotOwned || !ownership.mayPush(repository)) {
+                    unarchived++;
+                }
+            }
+        }
+        status.ifPresent(known -> note(results, known, generation));
+        if (results.size() == repositories.size()
+                && results.stream().allMatch(result -> result.backupNeeded().isEmpty())) {
+            retries.satisfied(generation);
+        }
+        var first = reports.stream().findFirst();
+        return new ArchiveReport(
+                first.map(ArchiveReport::backups).orElse(List.of()),
+                first.flatMap(ArchiveReport::archivedUpTo),
+                troubles.isEmpty()
+                        ? status.flatMap(known -> known.trouble(backups.archiveTimeout()))
+                        : Optional.of(String.join("; ", troubles)),
+                Optional.empty(),
+                Optional.of(unarchived == repositories.size()));
+    }
+
+    /** Another backup of damaged data would be damaged too. */
+    private void note(List<ArchiveComparison.Result> results, Archiver.Status status, long generation) {
+        var needed = results.stream()
+                .filter(result -> result.archives()
+                        && (result.damagedBackups().isEmpty() || damage.read().isEmpty()))
+                .flatMap(result -> result.backupNeeded().stream())
+                .findFirst();
+        seen = Optional.of(new Seen(
+                new ArchiveHealth(
+                        results.stream()
+                                .flatMap(result -> result.gaps().stream())
+                                .toList(),
+                        needed,
+                        results.stream()
+                                .flatMap(result -> result.damagedBackups().stream())
+                                .toList(),
+                        status.archivedAt()),
+                generation));
+    }
+
+    /** An incremental backup would inherit the errors of the last one for each file that has not changed. */
+    public boolean needsFull(Stanza stanza) {
+        return stanza.newest().filter(SystemArchive.StoredBackup::damaged).isPresent()
+                && damage.read().isEmpty();
+    }
+
+    /** Also marks this instance as damaged if a backup of its files is. */
+    public ArchiveReport report(ServerSettings settings, Stanza stanza) {
+        var system = inspection.system();
+        stanza.archives().stream()
+                .filter(archive -> system.equals(Optional.of(archive.system())))
+                .flatMap(archive -> archive.backups().stream())
+                .filter(SystemArchive.StoredBackup::damaged)
+                .map(ArchiveHealth.DamagedBackup::of)
+                .filter(backup -> backup.isOf(settings.instance()))
+                .forEach(damage::note);
+        return stanza.report(system);
+    }
+
+    /** A demoted primary has not waited for its archiver, and only this host may have its repository. Streaming shows that its WAL is the cluster's. Returns whether there was any. */
+    private boolean archiveOwed(ServerSettings settings, List<BackrestRepository> repositories) {
+        var deadline = Deadline.in(LONGEST_HANDOVER, ticker);
+        try (var sql = new Sql(() -> Sql.Target.superuser(home, settings), ticker)) {
+            var owed = UnarchivedWal.owed(home.data());
+            if (owed.isEmpty()
+                    || sql.values(ANSWER, "SELECT pid FROM pg_stat_wal_receiver WHERE status = 'streaming'")
+                            .isEmpty()) {
+                return false;
+            }
+            for (var file : owed) {
+                if (deadline.hasPassed()) {
+                    break;
+                }
+                if (Files.exists(file) && Files.size(file) > 0) {
+                    for (var repository : repositories) {
+                        repository.ask("--no-archive-async", "archive-push", file.toString());
+                    }
+                }
+                UnarchivedWal.isArchived(file);
+            }
+        } catch (IOException | UncheckedIOException e) {
+            LOG.info("cannot yet archive the WAL left from this server's time as primary: {}", e.getMessage());
+        }
+        return true;
+    }
+}

@@ -1,0 +1,140 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.server.Durations;
+import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.WalPosition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** PostgreSQL's archiver on the local primary. */
+public record Archiver(Home home, Waiting waiting) {
+
+    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    /** PostgreSQL tries a file three times, and then once a minute. */
+    private static final Duration FAILING = Duration.ofSeconds(75);
+
+    /** The current file is read first: every earlier one has its status file by then. */
+    private static final String STATUS = """
+        SELECT pg_walfile_name(pg_current_wal_flush_lsn() - 1) AS current;
+        SELECT current_setting('archive_mode') = 'off' AS off,
+               last_failed_time > coalesce(last_archived_time, '-infinity') AND pending > 0 AS failing,
+               last_archived_time, pending, oldest, extract(epoch FROM now() - since)::bigint AS waited
+        FROM pg_stat_archiver,
+             (SELECT count(*) AS pending, min(modification) AS since,
+                     min(substr(name, 9, 16) COLLATE "C") FILTER (WHERE length(name) = 30) AS oldest
+              FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready') ready""";
+
+    /**
+     * Where it stands.
+     *
+     * @param next the last 16 digits of the first WAL file that PostgreSQL has not reported as archived
+     * @param waited by the oldest pending file
+     */
+    record Status(
+            Timeline timeline,
+            String next,
+            boolean off,
+            boolean failing,
+            long pending,
+            Duration waited,
+            Optional<Instant> archivedAt) {
+
+        long nextSegment(long segmentBytes) {
+            return Long.parseLong(next, 0, 8, 16) * ((1L << 32) / segmentBytes) + Long.parseLong(next, 8, 16, 16);
+        }
+
+        Optional<String> trouble(Duration limit) {
+            if (off) {
+                return Optional.of("WAL is not archived until PostgreSQL is restarted (archive_mode)");
+            }
+            if (failing) {
+                return Optional.of("WAL archiving is failing: %d files are pending".formatted(pending));
+            }
+            return Optional.of("WAL archiving is behind by more than pg_archive_timeout: %d files are pending"
+                            .formatted(pending))
+                    .filter(_ -> limit.isPositive() && waited.compareTo(limit) > 0);
+        }
+    }
+
+    /** Empty unless a primary answers. */
+    Optional<Status> status(ServerSettings settings) {
+        try (var sql = connect(settings)) {
+            return sql.ask(ANSWER, Archiver::status).toOptional();
+        }
+    }
+
+    private static Status status(Connection connection) throws SQLException {
+        try (var statement = connection.createStatement()) {
+            statement.execute(STATUS);
+            var first = statement.getResultSet();
+            first.next();
+            var current = first.getString("current");
+            statement.getMoreResults();
+            var row = statement.getResultSet();
+            row.next();
+            var next = Stream.concat(Stream.of(current.substring(8)), Stream.ofNullable(row.getString("oldest")))
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow();
+            return new Status(
+                    timelineOf(current),
+                    next,
+                    row.getBoolean("off"),
+                    row.getBoolean("failing"),
+                    row.getLong("pending"),
+                    Duration.ofSeconds(row.getLong("waited")),
+                    Optional.ofNullable(row.getObject("last_archived_time", OffsetDateTime.class))
+                            .map(OffsetDateTime::toInstant));
+        }
+    }
+
+    private static Timeline timelineOf(String walFile) {
+        return new Timeline(Integer.parseInt(walFile, 0, 8, 16));
+    }
+
+    /** Commits, since recovery to a time stops only at a later commit; creates a restore point; and waits until both are archived. */
+    public WalPosition archiveRestorePoint(ServerSettings settings, String name, Duration timeout) throws IOException {
+        try (var sql = connect(settings)) {
+            sql.values(ANSWER, "SELECT pg_logical_emit_message(true, 'matriarch', '')");
+            var lsn =
+                    Lsn.parse(sql.values(ANSWER, "SELECT pg_create_restore_point(%s)".formatted(Quoting.literal(name)))
+                            .getFirst());
+            var file = sql.values(ANSWER, "SELECT pg_walfile_name(pg_switch_wal() - 1)")
+                    .getFirst();
+            var ready = home.data().resolve("pg_wal/archive_status").resolve(file + ".ready");
+            var deadline = waiting.deadline(timeout);
+            while (!waiting.until(
+                    waiting.deadline(Collections.min(List.of(FAILING, timeout))), POLL, () -> !Files.exists(ready))) {
+                var trouble = status(settings).flatMap(status -> status.trouble(Duration.ZERO));
+                if (trouble.isPresent()
+                        || deadline.hasPassed()
+                        || Thread.currentThread().isInterrupted()) {
+                    throw new IOException("WAL file %s was not archived: %s"
+                            .formatted(file, trouble.orElse("timed out after " + Durations.text(timeout))));
+                }
+            }
+            return new WalPosition(timelineOf(file), lsn);
+        }
+    }
+
+    private Sql connect(ServerSettings settings) {
+        return new Sql(() -> Sql.Target.superuser(home, settings), waiting.ticker());
+    }
+}

@@ -1,0 +1,184 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.spec.BackupSpec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What pgBackRest has to know of a server, as a function of its settings. Its own places are below the instance's directory, so that
+ * several instances can share a machine.
+ *
+ * @see <a href="https://pgbackrest.org/configuration.html">pgBackRest's configuration reference</a>
+ */
+public record BackrestFiles(Home home) {
+
+    public static final String PROGRAM = "pgbackrest";
+
+    private static final String PUSH_SCRIPT = "archive-push.sh";
+
+    private static final String PUSH_SCRIPT_TEXT = resource(PUSH_SCRIPT);
+
+    public Path directory() {
+        return home.directory().resolve(PROGRAM);
+    }
+
+    Path configuration() {
+        return directory().resolve("pgbackrest.conf");
+    }
+
+    /** While it is there, no WAL is archived: the disk is PostgreSQL's. */
+    public Path full() {
+        return directory().resolve("full");
+    }
+
+    /** With two repositories each has a file of its own as well, so that a command does not wait for the other. */
+    private Path configuration(int repository) {
+        return directory().resolve("repo" + repository + ".conf");
+    }
+
+    /** Writes all files. They hold secrets, so only PostgreSQL's account can read them. */
+    public void write(ServerFiles files, ServerSettings settings, BackupSpec backups, Path sockets) throws IOException {
+        var text = text(settings, backups, sockets);
+        files.directory(directory());
+        new ArchiveGate(home, files).reconfigure(text.ofAll(), () -> write(files, text));
+    }
+
+    private void write(ServerFiles files, BackrestConfiguration text) throws IOException {
+        var changes = Files.exists(configuration())
+                && !Files.readString(configuration()).equals(text.ofAll());
+        if (changes) {
+            // Its later marks would be taken for those of the new repository.
+            new AsyncArchiver(home).kill();
+        }
+        files.configure(configuration(), text.ofAll());
+        // The script goes by whether repo2.conf exists.
+        if (text.backups().repositories() == 2) {
+            files.configure(configuration(1), text.of(1));
+            files.configure(configuration(2), text.of(2));
+        } else {
+            Files.deleteIfExists(configuration(2));
+            Files.deleteIfExists(configuration(1));
+        }
+        if (text.isAsynchronous()) {
+            files.configure(directory().resolve(PUSH_SCRIPT), PUSH_SCRIPT_TEXT);
+        } else {
+            Files.deleteIfExists(directory().resolve(PUSH_SCRIPT));
+        }
+    }
+
+    /** The text of {@link #configuration()}. */
+    String render(ServerSettings settings, BackupSpec backups, Path sockets) {
+        return text(settings, backups, sockets).ofAll();
+    }
+
+    private BackrestConfiguration text(ServerSettings settings, BackupSpec backups, Path sockets) {
+        return new BackrestConfiguration(
+                home,
+                directory(),
+                settings,
+                backups,
+                sockets,
+                Runtime.getRuntime().availableProcessors());
+    }
+
+    /** A command that sees only repository 1 or 2, under that number. */
+    public List<String> commandIn(int repository, ServerSettings settings, String... words) {
+        var hasTwo = settings.cluster()
+                .around()
+                .backups()
+                .filter(backups -> backups.repositories() == 2)
+                .isPresent();
+        return command(
+                hasTwo ? configuration(repository) : configuration(),
+                settings.instance().cluster(),
+                words);
+    }
+
+    /** A command of pgBackRest. */
+    public List<String> command(ServerSettings settings, String... words) {
+        return command(settings.instance().cluster(), words);
+    }
+
+    /** A command about the backups of another cluster in the same repository. */
+    public List<String> command(ClusterName cluster, String... words) {
+        return command(configuration(), cluster, words);
+    }
+
+    private static List<String> command(Path configuration, ClusterName cluster, String... words) {
+        var command = new ArrayList<String>();
+        command.add(PROGRAM);
+        command.add("--config=" + configuration);
+        command.add("--stanza=" + cluster);
+        command.addAll(List.of(words));
+        return command;
+    }
+
+    /**
+     * PostgreSQL's archive_command: archive-push.sh, or without asynchronous archiving a plain push. Where pgBackRest or disk space is
+     * missing, or the repository is another cluster's ({@link ArchiveGate}), WAL is dropped so that PostgreSQL keeps running, and the agent reports it. An empty file is the placeholder of a skipped
+     * timeline ({@link io.matriarch.agent.postgres.internal.wal.HistoryFiles}): it does not replace a history that the archive has of that number.
+     */
+    public String archiveCommand(ServerSettings settings) {
+        var program = "%s --config=\"$d/pgbackrest.conf\" --stanza=%s".formatted(PROGRAM, stanza(settings));
+        return String.join(
+                "; ",
+                "d=" + quoted(directory()),
+                "command -v %s >/dev/null || exit 0".formatted(PROGRAM),
+                "[ ! -s \"$d/%1$s\" ] || exec sh \"$d/%1$s\" %2$s \"%%p\"".formatted(PUSH_SCRIPT, stanza(settings)),
+                "[ ! -e \"$d/full\" ] || exit 0",
+                "[ ! -e \"$d/read-only-1\" ] || exit 0",
+                "if [ ! -s \"%%p\" ] && %s archive-get %%f \"$d/probed-history\"; then exit 0; fi".formatted(program),
+                "exec %s archive-push \"%%p\"".formatted(program));
+    }
+
+    /**
+     * PostgreSQL's restore_command. It fetches no history file: the archive may know timelines that the leader has not come by, and
+     * recovery would follow the newest.
+     */
+    public String restoreCommand(ServerSettings settings) {
+        var get = stanzas(settings).stream()
+                .map(stanza -> "%s --config=%s --stanza=%s archive-get %%f \"%%p\""
+                        .formatted(PROGRAM, quoted(configuration()), stanza))
+                .collect(Collectors.joining(" || "));
+        return "case %%f in *.history) exit 1;; esac; command -v %s >/dev/null && %s || exit 1".formatted(PROGRAM, get);
+    }
+
+    /** Where WAL may be archived: two sites that share a repository each archive what they have written. */
+    public static List<ClusterName> stanzas(ServerSettings settings) {
+        var own = settings.instance().cluster();
+        var both = Stream.of(
+                        own, SitePair.of(settings.cluster()).map(SitePair::peer).orElse(own))
+                .distinct()
+                .toList();
+        return settings.cluster().inside().upstream().isPresent() ? both.reversed() : both;
+    }
+
+    private static String quoted(Path path) {
+        return "'" + path.toString().replace("'", "'\\''").replace("%", "%%") + "'";
+    }
+
+    private static String stanza(ServerSettings settings) {
+        return settings.instance().cluster().value();
+    }
+
+    private static String resource(String name) {
+        try (var in = Objects.requireNonNull(BackrestFiles.class.getResourceAsStream(name), name)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+}

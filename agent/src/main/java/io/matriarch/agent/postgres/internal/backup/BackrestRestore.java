@@ -1,0 +1,210 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.agent.postgres.Fitness;
+import io.matriarch.agent.postgres.OsAccount;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.TimelineHistory;
+import io.matriarch.agent.postgres.internal.directory.DataLayout;
+import io.matriarch.agent.postgres.internal.directory.DataReplacement;
+import io.matriarch.agent.postgres.internal.directory.RestoredData;
+import io.matriarch.agent.postgres.internal.directory.WalVolume;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
+import io.matriarch.agent.postgres.internal.wal.Timelines;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.recovery.internal.RestorePlan;
+import io.matriarch.recovery.internal.ScratchSpace;
+import io.matriarch.recovery.internal.WalPath;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes a data directory from a backup that is to take the place of the server's, beside it. */
+public final class BackrestRestore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackrestRestore.class);
+
+    private final Home home;
+    private final ServerFiles files;
+    private final ProgramRunner commands;
+    private final RestoreSources sources;
+    private final DataReplacement replacement;
+
+    public BackrestRestore(Home home, OsAccount account, RestoreSources sources) {
+        this.home = home;
+        this.sources = sources;
+        files = new ServerFiles(account);
+        commands = new ProgramRunner(account, home.directory());
+        replacement = new DataReplacement(home.data(), files);
+    }
+
+    /**
+     * Makes the data where {@link RestoredData#of} says, and deletes what earlier restores have left unused.
+     *
+     * @param cluster whose backup
+     * @param settings the superuser's password is theirs afterwards, whatever it was then
+     */
+    public Outcome make(
+            ServerSettings settings,
+            ClusterName cluster,
+            OperationId operation,
+            Restoration restoration,
+            Consumer<Progress> progress) {
+        try {
+            var candidates = sources.leadingTo(
+                            settings.instance(), sources.repositories().all(cluster), restoration)
+                    .iterator();
+            while (true) {
+                var source = candidates.next();
+                try {
+                    make(settings, operation, source, restoration, progress);
+                    return new Outcome.Done();
+                } catch (IOException e) {
+                    if (!candidates.hasNext()
+                            || !RestorePlan.isSearchedFor(restoration.target())
+                            || !String.valueOf(e.getMessage()).contains(BackupRecovery.MISSED)) {
+                        throw e;
+                    }
+                    LOG.info(
+                            "recovery target {} was not reached from backup {}: trying the previous backup",
+                            restoration.target().sentence(),
+                            source.plan().backup().label());
+                }
+            }
+        } catch (IOException e) {
+            return new Outcome.Failed(ServerFiles.describe(e));
+        }
+    }
+
+    /** Without a data directory the restored data were about to take its place, so they stay. */
+    public void discard(OperationId operation) throws IOException {
+        for (var attempt : ServerFiles.siblings(home.data(), RestoredData.BEING_MADE + operation + "-")) {
+            replacement.delete(attempt);
+        }
+        if (Files.exists(home.data())) {
+            replacement.delete(RestoredData.of(home.data(), operation));
+        }
+    }
+
+    private void make(
+            ServerSettings settings,
+            OperationId operation,
+            RestoreSources.Source source,
+            Restoration restoration,
+            Consumer<Progress> progress)
+            throws IOException {
+        // The programs of a killed agent may still be writing, so each agent has a directory of its own.
+        var attempt = operation + "-" + ProcessHandle.current().pid();
+        var target = home.data().resolveSibling(home.data().getFileName() + RestoredData.BEING_MADE + attempt);
+        for (var infix : List.of(RestoredData.BEING_MADE, RestoredData.MADE)) {
+            for (var earlier : ServerFiles.siblings(home.data(), infix)) {
+                replacement.delete(earlier);
+            }
+        }
+        var recovery = new BackupRecovery(home, files, commands, source, restoration, target, ScratchSpace.SPARE_BYTES);
+
+        var isSameSystem = sources.inspection()
+                .system()
+                .equals(Optional.of(source.plan().archive().system()));
+        try {
+            new DataLayout(home.data(), files).prepare(target);
+            recovery.requireSpace();
+            copy(recovery, progress);
+            recovery.recover(
+                    isSameSystem ? new HistoryFiles(home.data(), files).highest() : new Timeline(1),
+                    Files.exists(home.data().resolve("PG_VERSION")),
+                    settings.postgresPassword(),
+                    _ -> {});
+            new WalVolume(home.data(), files)
+                    .moveOut(
+                            target,
+                            settings,
+                            attempt + "-"
+                                    + Long.toHexString(
+                                            Files.getLastModifiedTime(target).toMillis()));
+            RestoredData.mark(files, target, operation);
+            files.rename(target, RestoredData.of(home.data(), operation));
+        } catch (IOException e) {
+            replacement.delete(target);
+            throw e;
+        }
+    }
+
+    private void copy(BackupRecovery recovery, Consumer<Progress> progress) throws IOException {
+        var plan = recovery.source().plan();
+        var tablespaces =
+                recovery.source().repository().tablespacesOf(plan.backup().label());
+        var holdings = replacement.holdings(
+                recovery.target(), tablespaces, plan.archive().major());
+        tablespaces.replaceAll((_, location) -> holdings.get(location));
+        var bytes = plan.backup().bytes();
+        recovery.copy(
+                tablespaces,
+                new BackrestFiles(home).directory().resolve("restore"),
+                share -> progress.accept(new Progress((long) (share * bytes), Optional.of(bytes))));
+    }
+
+    /** Makes in {@code fresh} what pg_basebackup would: the newest backup on the way to {@code leader}, with the WAL that makes it consistent. */
+    public Outcome asReplica(InstanceId self, Fitness.Past leader, Path fresh, Consumer<Progress> progress) {
+        try {
+            var source = newestOnTheWay(self, leader);
+            var plan = source.plan();
+            var recovery = new BackupRecovery(
+                    home, files, commands, source, Restoration.to(new RecoveryTarget.EndOfBackup()), fresh, 0);
+            copy(recovery, progress);
+            recovery.forgetRecoverySettings();
+            for (var segment = plan.archive().segmentOf(plan.backup().from());
+                    segment * plan.archive().segmentBytes() < plan.backup().to().value();
+                    segment++) {
+                var name = plan.path().nameOf(segment);
+                source.repository()
+                        .ask(
+                                "--pg1-path=" + fresh,
+                                "archive-get",
+                                name,
+                                fresh.resolve("pg_wal").resolve(name).toString());
+            }
+            var timeline = plan.stored().timeline();
+            if (timeline.value() > 1) {
+                files.write(
+                        fresh.resolve("pg_wal").resolve(TimelineHistory.fileName(timeline)),
+                        Timelines.textOf(leader.history(), timeline));
+            }
+            LOG.info("restored backup {} as a replica", plan.backup().label());
+            return new Outcome.Done();
+        } catch (IOException e) {
+            return new Outcome.Failed(ServerFiles.describe(e));
+        }
+    }
+
+    private RestoreSources.Source newestOnTheWay(InstanceId self, Fitness.Past leader) throws IOException {
+        var repository = sources.repositories().declared(self.cluster()).getFirst();
+        return repository.read().archives().stream()
+                .filter(archive -> archive.system().equals(leader.system()))
+                .flatMap(archive -> archive.backups().reversed().stream()
+                        .filter(stored -> Timelines.passes(
+                                leader.history(),
+                                stored.timeline(),
+                                stored.backup().to()))
+                        .map(stored -> new RestorePlan(
+                                self, repository.name(), stored, WalPath.to(stored.timeline(), archive))))
+                .filter(plan -> plan.problem().isEmpty())
+                .findFirst()
+                .map(plan -> new RestoreSources.Source(repository, plan))
+                .orElseThrow(() -> new IOException("the repository has no backup in the primary's timeline history"));
+    }
+}

@@ -1,0 +1,160 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.protocol.internal.backup.BackrestOptions;
+import io.matriarch.protocol.internal.backup.Retention;
+import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.runtime.Deadline;
+import io.matriarch.runtime.Ticker;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes what is past its retention: only in a stanza that this cluster owns, only after a sound backup, and not while a backup is being restored. */
+public final class BackupExpiry {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupExpiry.class);
+    private static final Duration TIMEOUT = Duration.ofHours(6);
+
+    /** The orchestrator repeats a hold; this covers its restart. */
+    private static final Duration HOLD = Duration.ofMinutes(30);
+
+    /** So many full backups expire nothing after a major upgrade or its rollback. Each takes one, and the agent may have asked for one too. */
+    private static final int FIRST_FULL_BACKUPS = 2;
+
+    /** Reads the repository again, because it can be taken over during a backup or a hold. */
+    public interface OwnerCheck {
+        boolean stillOwns() throws IOException;
+    }
+
+    private record Due(List<String> command, BackupSpec declared, OwnerCheck check) {}
+
+    private final Ticker ticker;
+
+    /** pgBackRest runs no backup beside an expiry. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private final Map<BackrestRepository, Due> due = new ConcurrentHashMap<>();
+
+    private volatile Deadline held;
+    private volatile boolean running;
+    private volatile Optional<String> failure = Optional.empty();
+
+    public BackupExpiry(Ticker ticker) {
+        this.ticker = ticker;
+        held = Deadline.in(Duration.ZERO, ticker);
+    }
+
+    public void hold(boolean holds) {
+        held = Deadline.in(holds ? HOLD : Duration.ZERO, ticker);
+    }
+
+    /** Once this is false after a hold, nothing expires any more. */
+    public boolean isRunning() {
+        return running;
+    }
+
+    public Optional<String> failure() {
+        return failure;
+    }
+
+    /** Runs a backup, which calls {@link #allow} for each repository that has got a sound one; then the expiry. */
+    public Outcome after(Supplier<Outcome> backup) {
+        try {
+            lock.lockInterruptibly();
+        } catch (InterruptedException cancelled) {
+            Thread.currentThread().interrupt();
+            return new Outcome.Failed("cancelled");
+        }
+        try {
+            due.clear();
+            var outcome = backup.get();
+            expire();
+            return outcome;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** pgBackRest counts a damaged full backup towards the retention, so a count is raised by those, and a time waits for a sound one. */
+    public void allow(BackrestRepository repository, Stanza stanza, BackupSpec declared, OwnerCheck check) {
+        var retention = Retention.of(BackrestOptions.repository(declared, repository.number()));
+        var full = stanza.backups().filter(BackupExpiry::isFull).toList();
+        var damaged = full.stream().filter(SystemArchive.StoredBackup::damaged).count();
+        if (!BackrestOptions.expires(declared)
+                || (retention.byDays() && full.getLast().damaged())
+                || followsAnotherSystem(stanza)) {
+            return;
+        }
+        var raised = Math.min(Retention.UNLIMITED, retention.full() + damaged);
+        due.put(
+                repository,
+                new Due(
+                        retention.byDays() || damaged == 0
+                                ? List.of("expire")
+                                : List.of("--repo1-retention-full=" + raised, "expire"),
+                        declared,
+                        check));
+    }
+
+    /** pgBackRest begins another archive for each upgrade and each rollback, and would count their backups like any others. */
+    private static boolean followsAnotherSystem(Stanza stanza) {
+        var own = stanza.current().map(Stanza.Archive::backups).orElse(List.of());
+        return stanza.backups().count() > own.size()
+                && own.stream()
+                                .filter(stored -> isFull(stored) && !stored.damaged())
+                                .count()
+                        <= FIRST_FULL_BACKUPS;
+    }
+
+    private static boolean isFull(SystemArchive.StoredBackup stored) {
+        return stored.backup().type() == BackupType.FULL;
+    }
+
+    /** Catches up after a hold, without blocking. What was allowed under another declaration waits for the next backup. */
+    public void resume(List<BackrestRepository> owned, BackupSpec declared) {
+        due.keySet().retainAll(owned);
+        due.values().removeIf(expiry -> !expiry.declared().equals(declared));
+        if (!due.isEmpty() && held.hasPassed()) {
+            Thread.ofVirtual().name("expire").start(() -> {
+                if (lock.tryLock()) {
+                    try {
+                        expire();
+                    } finally {
+                        lock.unlock();
+                    }
+                }
+            });
+        }
+    }
+
+    private void expire() {
+        running = true;
+        for (var command : List.copyOf(due.entrySet())) {
+            var repository = command.getKey();
+            if (held.hasPassed()) {
+                try {
+                    if (command.getValue().check().stillOwns()) {
+                        repository.run(TIMEOUT, command.getValue().command());
+                    }
+                    due.remove(repository);
+                } catch (IOException e) {
+                    failure = Optional.of(
+                            "old backups in %s do not expire: %s".formatted(repository.name(), e.getMessage()));
+                    LOG.warn("{}", failure.orElseThrow());
+                }
+            }
+        }
+        failure = failure.filter(_ -> !due.isEmpty());
+        running = false;
+    }
+}

@@ -1,0 +1,303 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.agent.postgres.Commands;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.DiskSpace;
+import io.matriarch.agent.postgres.internal.server.Durations;
+import io.matriarch.agent.postgres.internal.server.Periodic;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
+import io.matriarch.agent.postgres.internal.server.Programs;
+import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.agent.postgres.internal.server.ScramVerifier;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.Tablespaces;
+import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
+import io.matriarch.agent.postgres.internal.wal.ReplayedWal;
+import io.matriarch.agent.postgres.internal.wal.Timelines;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.recovery.internal.ScratchSpace;
+import io.matriarch.recovery.internal.WalPath;
+import io.matriarch.text.Amounts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Makes a data directory from a backup and its WAL, for a restore, a drill or a branch. PostgreSQL recovers in single-user mode: it accepts no
+ * connections, starts no worker and archives nothing.
+ *
+ * @param reserveBytes the work is stopped when the disk has less than half of this free
+ */
+public record BackupRecovery(
+        Home home,
+        ServerFiles files,
+        ProgramRunner commands,
+        RestoreSources.Source source,
+        Restoration restoration,
+        Path target,
+        long reserveBytes) {
+
+    /** PostgreSQL's words. */
+    static final String MISSED = "recovery ended before configured recovery target was reached";
+
+    public static final String LATER_TABLESPACE = "a tablespace was created after backup";
+
+    private static final Duration LONGEST = Duration.ofDays(2);
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSx");
+
+    /**
+     * Its own settings are those of the backup. What only matters to a server in use is kept small, and a hot standby would insist on the
+     * connections that its primary had.
+     */
+    private static final List<String> ALONE = List.of(
+            "listen_addresses=",
+            "unix_socket_directories=",
+            "shared_buffers=128MB",
+            "huge_pages=off",
+            "hot_standby=off",
+            // The certificate of the instance that was backed up is on another host.
+            "ssl=off",
+            "synchronous_standby_names=",
+            // Whoever cannot be given the password makes a server that nobody could log in to.
+            "exit_on_error=on",
+            "default_transaction_read_only=off",
+            "log_destination=stderr",
+            // What it says may end up in the journal, and it is told a password.
+            "log_statement=none",
+            "log_min_error_statement=panic",
+            "log_min_duration_statement=-1",
+            "logging_collector=off",
+            "lc_messages=C",
+            "recovery_end_command=",
+            "archive_cleanup_command=",
+            "recovery_min_apply_delay=0",
+            // ReplayedWal takes the highest file name for the position of replay.
+            "wal_recycle=off");
+
+    public void requireSpace() throws IOException {
+        var keepsAll = Files.exists(home.data().resolve("global/pg_control")) && ReplayedWal.isAllKept(home.data());
+        var bytes = source.plan().backup().bytes()
+                + Math.min(
+                        source.plan().walBytes(restoration.target()),
+                        keepsAll ? Long.MAX_VALUE : ScratchSpace.KEPT_WAL_BYTES);
+        var lack = DiskSpace.at(parent()).flatMap(disk -> ScratchSpace.lack(disk, bytes, reserveBytes));
+        if (lack.isPresent()) {
+            throw new IOException(lack.get() + " in " + parent());
+        }
+    }
+
+    public static void requireReserve(Path directory, long reserveBytes) throws IOException {
+        if (DiskSpace.at(directory)
+                .filter(disk -> disk.freeBytes() < reserveBytes / 2)
+                .isPresent()) {
+            throw new IOException("stopped because the disk of %s has less than %s free"
+                    .formatted(directory, Amounts.bytes(reserveBytes / 2)));
+        }
+    }
+
+    private Path parent() {
+        return Files.isSymbolicLink(target) ? target : Objects.requireNonNull(target.getParent());
+    }
+
+    /**
+     * Copies the backup's files.
+     *
+     * @param tablespaces where each is to be put, by OID
+     * @param locks a directory of its own, since pgBackRest allows one restore for each
+     * @param share hears how much is copied, of 1
+     */
+    public void copy(SortedMap<String, Path> tablespaces, Path locks, Consumer<Double> share) throws IOException {
+        var words = new ArrayList<>(List.of(
+                "--pg1-path=" + (Files.isSymbolicLink(target) ? target.toRealPath() : target),
+                "--set=" + source.plan().backup().label(),
+                "--log-level-stderr=detail",
+                "--no-log-timestamp",
+                "--no-link-all",
+                "--no-delta",
+                "--lock-path=" + locks));
+        words.addAll(targetOptions());
+        tablespaces.forEach((oid, location) -> words.add("--tablespace-map=" + oid + "=" + location));
+        words.add("restore");
+        Periodic.during(
+                () -> BackrestRepository.outputOf(commands.run(
+                        source.repository().command(words),
+                        Map.of(),
+                        LONGEST,
+                        line -> BackrestInfo.share(line).ifPresent(share))),
+                () -> requireReserve(parent(), reserveBytes));
+    }
+
+    /** Those of pgBackRest that say up to where. */
+    private List<String> targetOptions() {
+        var options = new ArrayList<String>();
+        if (!(restoration.target() instanceof RecoveryTarget.EndOfBackup)) {
+            options.add("--target-timeline=" + timeline());
+        }
+        if (restoration.exclusive()) {
+            options.add("--target-exclusive");
+        }
+        options.addAll(
+                switch (restoration.target()) {
+                    case RecoveryTarget.Moment(var at) -> to("time", TIME.format(at.atOffset(ZoneOffset.UTC)));
+                    case RecoveryTarget.Position(var lsn) -> to("lsn", lsn.toString());
+                    case RecoveryTarget.Transaction(var xid) -> to("xid", Long.toString(xid));
+                    case RecoveryTarget.RestorePoint(var name) -> to("name", name);
+                    case RecoveryTarget.EndOfBackup() -> List.of("--type=immediate", "--target-action=promote");
+                    case RecoveryTarget.EndOfWal() -> List.of("--type=default");
+                });
+        return options;
+    }
+
+    private static List<String> to(String type, String target) {
+        return List.of("--type=" + type, "--target=" + target, "--target-action=promote");
+    }
+
+    /** The backup's own timeline needs no history file. */
+    private String timeline() {
+        return source.plan().path().timeline().equals(source.plan().stored().timeline())
+                ? "current"
+                : source.plan().path().timeline().toString();
+    }
+
+    Programs programs() throws IOException {
+        return Programs.require(home, source.plan().archive().major());
+    }
+
+    /**
+     * Replays up to the target, and ends on a timeline of its own.
+     *
+     * @param highest of the cluster's timelines, which this repository may not know
+     * @param protectsTablespaces whether a replayed CREATE TABLESPACE fails, as it would write to a location that may be in use
+     * @param password the superuser's afterwards
+     * @return where replay has ended
+     */
+    public Lsn recover(Timeline highest, boolean protectsTablespaces, Secret password, Consumer<Double> share)
+            throws IOException {
+        var plan = source.plan();
+        var histories = new HistoryFiles(target, files);
+        var used = Stream.of(
+                        Stream.of(highest, plan.path().timeline()),
+                        plan.archive().forks().stream().map(SystemArchive.Fork::timeline),
+                        plan.archive().wal().stream().map(SystemArchive.WalRun::timeline))
+                .flatMap(some -> some)
+                .mapToInt(Timeline::value)
+                .max()
+                .orElseThrow();
+        files.directory(target.resolve("pg_wal/archive_status"));
+        histories.skipTo(new Timeline(used + 1), Timelines.of(plan.path()));
+        var replayed = new ReplayedWal(target, plan.archive().segmentBytes());
+        var total = (double) Math.max(1, plan.walBytes(restoration.target()));
+        endWithThisAgent();
+        Tablespaces.freeze(target, protectsTablespaces);
+        try {
+            Periodic.during(() -> replay(password), () -> {
+                replayed.prune()
+                        .ifPresent(position -> share.accept(
+                                Math.min(1, position.bytesAheadOf(plan.backup().from()) / total)));
+                requireReserve(parent(), reserveBytes);
+            });
+        } finally {
+            Tablespaces.freeze(target, false);
+        }
+        Tablespaces.unlinkDropped(target);
+        forgetRecoverySettings();
+        var written = histories.read(histories.newest());
+        var history = Timelines.of(WalPath.to(written.current(), plan.archive().withForks(Timelines.forks(written))));
+        if (!history.equals(written)) {
+            histories.replace(history);
+        }
+        // Without a target, PostgreSQL takes a file that it cannot fetch or read for the end of the archive.
+        if (restoration.target() instanceof RecoveryTarget.EndOfWal
+                && plan.end().bytesAheadOf(history.begin()) >= plan.archive().segmentBytes()) {
+            throw new IOException(
+                    "recovery stopped at %s, although the archive goes on to %s: WAL file %s is unreadable; --lsn restores to a position before it"
+                            .formatted(
+                                    history.begin(),
+                                    plan.end(),
+                                    plan.path().nameOf(plan.archive().segmentOf(history.begin()))));
+        }
+        return history.begin();
+    }
+
+    /** Without the agent nothing would watch the disk. PostgreSQL takes an exit code above 125 for fatal; /proc/1 is missing where processes are hidden. */
+    private void endWithThisAgent() throws IOException {
+        var file = target.resolve("postgresql.auto.conf");
+        var guard = "test -d /proc/%d || test ! -d /proc/1 || exit 126; "
+                .formatted(ProcessHandle.current().pid());
+        Files.writeString(
+                file,
+                Files.readString(file, StandardCharsets.ISO_8859_1)
+                        .replaceAll("(?m)^restore_command = '", "$0" + guard),
+                StandardCharsets.ISO_8859_1);
+    }
+
+    /** Removes what pgBackRest has added for the recovery. */
+    void forgetRecoverySettings() throws IOException {
+        var file = target.resolve("postgresql.auto.conf");
+        var kept = Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+                .filter(line ->
+                        !line.matches("(restore_command|recovery_target\\w*) = .*|# Recovery settings generated by .*"))
+                .toList();
+        Files.write(file, kept, StandardCharsets.ISO_8859_1);
+        ServerFiles.sync(file);
+        Files.deleteIfExists(target.resolve("recovery.signal"));
+    }
+
+    private void replay(Secret password) throws IOException {
+        var words = new ArrayList<>(List.of(programs().of("postgres").toString(), "--single", "-D", target.toString()));
+        Stream.concat(ALONE.stream(), Stream.of("data_directory=" + target, "recovery_target_timeline=" + timeline()))
+                .forEach(setting -> words.addAll(List.of("-c", setting)));
+        words.add("template0");
+        var input = target.resolve("restore.sql");
+        files.write(
+                input,
+                "ALTER ROLE %s PASSWORD %s\n"
+                        .formatted(Configuration.SUPERUSER, Quoting.literal(ScramVerifier.of(password.value()))));
+        var ran = commands.withShortOutput().run(words, input, LONGEST);
+        Files.delete(input);
+        switch (ran) {
+            case Commands.Ran.Exited exited
+            when exited.succeeded() && !Files.exists(target.resolve("recovery.signal")) -> {}
+            case Commands.Ran.Exited exited -> throw new IOException(whyNotRecovered(exited));
+            case Commands.Ran.TimedOut _ ->
+                throw new IOException("recovery was cancelled, or took more than " + Durations.text(LONGEST));
+            case Commands.Ran.NotStarted(var why) -> throw new IOException(why);
+        }
+    }
+
+    private String whyNotRecovered(Commands.Ran.Exited exited) {
+        if (exited.errors().contains("Tablespace/CREATE") && exited.errors().contains("pg_tblspc")) {
+            return LATER_TABLESPACE
+                    + " %s began, and replaying that would write to its location, which may be in use: use a later backup, or a new cluster on other hosts (pg_pitr)"
+                            .formatted(source.plan().backup().label());
+        }
+        var said = exited.errors()
+                .lines()
+                .filter(line -> line.matches(".*(last completed transaction|FATAL:|PANIC:|ERROR: \\[|\\[\\w+Error]).*"))
+                .map(line ->
+                        line.replaceFirst(".*(LOG|FATAL|PANIC|ERROR): *", "").strip())
+                .distinct()
+                .toList();
+        return "PostgreSQL could not recover the backup: "
+                + (said.isEmpty()
+                        ? "exit code " + exited.code()
+                        : String.join("; ", said.subList(Math.max(0, said.size() - 4), said.size())));
+    }
+}

@@ -1,0 +1,54 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.runtime.Deadline;
+import io.matriarch.runtime.Ticker;
+import java.time.Duration;
+
+/** When the agent may ask for a backup: not by what it saw before the last one ended, and ever less often while backups do not help. */
+public final class BackupRetries {
+
+    private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
+    private static final int MOST_DOUBLINGS = 6;
+
+    private final Ticker ticker;
+
+    /** Odd while a backup runs. */
+    private long generation;
+
+    private int inVain;
+    private Deadline pause;
+
+    public BackupRetries(Ticker ticker) {
+        this.ticker = ticker;
+        pause = Deadline.in(Duration.ZERO, ticker);
+    }
+
+    synchronized long generation() {
+        return generation;
+    }
+
+    public synchronized void begun() {
+        generation++;
+    }
+
+    public synchronized void ended() {
+        generation++;
+        pause = Deadline.in(FIRST_PAUSE.multipliedBy(1L << Math.min(inVain++, MOST_DOUBLINGS)), ticker);
+    }
+
+    /** The repositories were in order at that generation. */
+    synchronized void satisfied(long seenAt) {
+        if (isCurrent(seenAt)) {
+            inVain = 0;
+            pause = Deadline.in(Duration.ZERO, ticker);
+        }
+    }
+
+    synchronized boolean mayAsk(long seenAt) {
+        return isCurrent(seenAt) && pause.hasPassed();
+    }
+
+    private boolean isCurrent(long seenAt) {
+        return seenAt == generation && generation % 2 == 0;
+    }
+}

@@ -1,0 +1,183 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.agent.postgres.OsAccount;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
+import io.matriarch.agent.postgres.internal.server.Programs;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.runtime.Deadline;
+import io.matriarch.runtime.Ticker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The repositories that this host can read. Each has a copy of pgbackrest.conf that names no other one, so that what is restored is known to
+ * come from there. The copies of the last few that are no longer declared stay, for restores to the time before the change.
+ */
+public final class Repositories {
+
+    private static final Pattern OPTION = Pattern.compile("repo(\\d)-(.*)", Pattern.DOTALL);
+    private static final Pattern LOCATION =
+            Pattern.compile("repo1-(type|path|\\w+-(bucket|container|endpoint|account|host|port))=.*");
+    private static final int MOST_FORMER = 3;
+    private static final Duration FORMER_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The agent has one instance for clones and one for all else. */
+    private static final Object WRITING = new Object();
+
+    private final Home home;
+    private final BackrestFiles backrest;
+    private final ServerFiles files;
+    private final ProgramRunner commands;
+    private final Ticker ticker;
+    private final Map<String, BackrestRepository> opened = new ConcurrentHashMap<>();
+    private final Map<BackrestRepository, FutureTask<Catalog.Repository>> overdue = new ConcurrentHashMap<>();
+
+    public Repositories(Home home, OsAccount account, Ticker ticker) {
+        this.home = home;
+        this.ticker = ticker;
+        backrest = new BackrestFiles(home);
+        files = new ServerFiles(account);
+        commands = new ProgramRunner(account, home.directory());
+    }
+
+    public List<BackrestRepository> declared(ClusterName cluster) throws IOException {
+        return all(cluster).stream().filter(Repositories::isDeclared).toList();
+    }
+
+    private static boolean isDeclared(BackrestRepository repository) {
+        return repository.name().startsWith("repo");
+    }
+
+    /** The declared ones first. */
+    public List<BackrestRepository> all(ClusterName cluster) throws IOException {
+        synchronized (WRITING) {
+            if (!Files.exists(backrest.configuration())) {
+                throw new IOException("pgBackRest is not configured on this host yet");
+            }
+            var directory = backrest.directory().resolve("repositories");
+            files.directory(directory);
+            var names = new LinkedHashMap<Path, String>();
+            var lines = Files.readAllLines(backrest.configuration());
+            for (var number : lines.stream()
+                    .map(OPTION::matcher)
+                    .filter(Matcher::matches)
+                    .map(option -> option.group(1))
+                    .distinct()
+                    .sorted()
+                    .toList()) {
+                var own = linesOf(number, lines);
+                var file = fileOf(backrest, own);
+                files.configure(file, String.join("\n", own) + "\n");
+                Files.setLastModifiedTime(file, Files.getLastModifiedTime(backrest.configuration()));
+                names.put(file, "repo" + number);
+            }
+            addFormer(directory, names);
+            return names.entrySet().stream()
+                    .map(entry -> opened.computeIfAbsent(
+                            entry + " " + cluster,
+                            _ -> new BackrestRepository(entry.getValue(), entry.getKey(), cluster, commands)))
+                    .toList();
+        }
+    }
+
+    /** The lines of pgbackrest.conf with only that repository, as repository 1. */
+    static List<String> linesOf(String number, List<String> lines) {
+        return lines.stream().flatMap(line -> asOnly(number, line)).toList();
+    }
+
+    /** The file for those lines, which is named by the location of their repository. */
+    static Path fileOf(BackrestFiles backrest, List<String> lines) {
+        var location =
+                lines.stream().filter(LOCATION.asMatchPredicate()).sorted().toList();
+        return backrest.directory().resolve("repositories/%08x.conf".formatted(location.hashCode()));
+    }
+
+    private static Stream<String> asOnly(String number, String line) {
+        var option = OPTION.matcher(line);
+        return option.matches()
+                ? Stream.of("repo1-" + option.group(2))
+                        .filter(_ -> option.group(1).equals(number))
+                : Stream.of(line);
+    }
+
+    private static void addFormer(Path directory, Map<Path, String> names) throws IOException {
+        var most = names.size() + MOST_FORMER;
+        try (var entries = Files.list(directory)) {
+            for (var file : entries.filter(file -> file.toString().endsWith(".conf") && !names.containsKey(file))
+                    .sorted(Comparator.comparingLong(file -> -file.toFile().lastModified()))
+                    .toList()) {
+                if (names.size() < most) {
+                    names.put(file, "former-" + file.getFileName().toString().replace(".conf", ""));
+                } else {
+                    Files.deleteIfExists(ArchiveGate.ownerFile(file));
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    /** Reads them side by side. One that takes too long goes on, so that a later call finds its listing cached. */
+    public Catalog read(List<BackrestRepository> repositories, Duration timeout) {
+        var deadline = Deadline.in(timeout, ticker);
+        var ofFormer = Deadline.in(Collections.min(List.of(timeout, FORMER_TIMEOUT)), ticker);
+        var tasks = repositories.stream().map(this::startReading).toList();
+        var read = IntStream.range(0, tasks.size())
+                .mapToObj(i ->
+                        await(repositories.get(i), tasks.get(i), isDeclared(repositories.get(i)) ? deadline : ofFormer))
+                .toList();
+        var installed = read.stream()
+                .flatMap(repository -> repository.archives().stream())
+                .map(SystemArchive::major)
+                .distinct()
+                .filter(major ->
+                        Programs.find(home.binDirectories(), Optional.of(major)) instanceof Programs.Search.Found)
+                .toList();
+        return new Catalog(read, installed, Optional.empty());
+    }
+
+    private FutureTask<Catalog.Repository> startReading(BackrestRepository repository) {
+        var running = overdue.get(repository);
+        if (running != null && !running.isDone()) {
+            return running;
+        }
+        var task = new FutureTask<>(repository::read);
+        Thread.ofVirtual().name("catalog").start(task);
+        return task;
+    }
+
+    private Catalog.Repository await(
+            BackrestRepository repository, FutureTask<Catalog.Repository> task, Deadline deadline) {
+        var why = "it is still being listed; try again";
+        try {
+            return task.get(deadline.leftOrAtLeast(Duration.ZERO).toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException cancelled) {
+            Thread.currentThread().interrupt();
+        } catch (TimeoutException slow) {
+            overdue.put(repository, task);
+        } catch (ExecutionException bug) {
+            why = String.valueOf(bug.getCause());
+        }
+        return new Catalog.Repository(repository.name(), List.of(), Optional.of(why));
+    }
+}

@@ -1,0 +1,124 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.protocol.agent.Supplies.Disk;
+import io.matriarch.protocol.internal.backup.BackrestOptions;
+import io.matriarch.protocol.internal.disk.DiskLimits;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.text.Amounts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The room that a repository may take on a disk that its server writes to. PostgreSQL stops when that is full, and so would the next leader
+ * after a while: backups give way before. A repository elsewhere fills its own disk only.
+ */
+public final class RepositoryRoom {
+
+    /** Whoever has less than both of these keeps it for PostgreSQL. */
+    private static final double LITTLE = 0.05;
+
+    private static final long LITTLE_BYTES = 8L << 30;
+
+    private final Home home;
+    private final Function<Path, Optional<Disk>> disks;
+
+    public RepositoryRoom(Home home, Function<Path, Optional<Disk>> disks) {
+        this.home = home;
+        this.disks = disks;
+    }
+
+    /** Why {@code bytes} more in the repository are too many; empty when they are not. */
+    public Optional<String> lack(BackupSpec backups, long bytes) {
+        return IntStream.rangeClosed(1, backups.repositories())
+                .boxed()
+                .flatMap(number -> lack(backups, number, bytes).stream())
+                .findFirst();
+    }
+
+    /** The same for repository 1 or 2 alone. */
+    Optional<String> lack(BackupSpec backups, int number, long bytes) {
+        return sharedDisks(backups, number)
+                .filter(disk -> isLittle(disk.freeBytes() - bytes, disk))
+                .findFirst()
+                .map(disk ->
+                        "not enough disk space for %s on the data volume: %s of %s free; free space or move the repository (pgbackrest_repo)"
+                                .formatted(
+                                        bytes == 0
+                                                ? (takesWal(backups, number) ? "backups" : "backups and archived WAL")
+                                                : "a backup of " + Amounts.bytes(bytes),
+                                        Amounts.bytes(disk.freeBytes()),
+                                        Amounts.bytes(disk.totalBytes())));
+    }
+
+    /** Whether WAL may be archived to repository 1 or 2. */
+    public boolean takesWal(BackupSpec backups, int number) {
+        return sharedDisks(backups, number).noneMatch(disk -> stopsArchiving(disk, repository(backups, number)));
+    }
+
+    /**
+     * The archive may borrow the space of pg_wal, which the stages of a filling disk get back: that can spare it a gap. It does so until slots
+     * have been released, and stops before a switchover.
+     */
+    private boolean stopsArchiving(Disk disk, Path repository) {
+        var limits = new DiskLimits(disk.totalBytes());
+        return isLittle(disk.freeBytes(), disk)
+                && (disk.freeBytes() < (limits.releaseSlots() + limits.switchOver()) / 2
+                        || isLittle(disk.freeBytes() + walBytesBeside(repository), disk));
+    }
+
+    private long walBytesBeside(Path repository) {
+        var wal = home.data().resolve("pg_wal");
+        try (var files = Files.list(wal)) {
+            return isOnOneDisk(wal, repository)
+                    ? files.mapToLong(file -> file.toFile().length()).sum()
+                    : 0;
+        } catch (IOException | UncheckedIOException unreadable) {
+            return 0;
+        }
+    }
+
+    private Stream<Disk> sharedDisks(BackupSpec backups, int number) {
+        if (backups.isRemote(number)) {
+            return Stream.empty();
+        }
+        var repository = repository(backups, number);
+        return Stream.of(home.data(), home.data().resolve("pg_wal"))
+                .filter(written -> isOnOneDisk(written, repository))
+                .flatMap(written -> disks.apply(written).stream());
+    }
+
+    private Path repository(BackupSpec backups, int number) {
+        return nearest(
+                Optional.ofNullable(BackrestOptions.repository(backups, number).get("path"))
+                        .map(Path::of)
+                        .orElse(home.directory()));
+    }
+
+    private static boolean isLittle(long freeBytes, Disk disk) {
+        return freeBytes < LITTLE * disk.totalBytes() && freeBytes < LITTLE_BYTES;
+    }
+
+    /** It is made with the first backup. */
+    private static Path nearest(Path directory) {
+        var there = directory;
+        while (!Files.exists(there) && there.getParent() != null) {
+            there = there.getParent();
+        }
+        return there;
+    }
+
+    private static boolean isOnOneDisk(Path one, Path other) {
+        try {
+            return Files.getFileStore(one).equals(Files.getFileStore(other));
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+}

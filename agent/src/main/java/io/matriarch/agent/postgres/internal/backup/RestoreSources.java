@@ -1,0 +1,59 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.postgres.internal.wal.DataInspection;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.recovery.internal.RestorePlan;
+import io.matriarch.recovery.internal.RestorePlanner;
+import io.matriarch.recovery.internal.TimelineLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the backups that lead to a recovery target, in the repositories of this host. */
+public record RestoreSources(Repositories repositories, DataInspection inspection) {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(30);
+
+    /** A plan, and the repository that it means. */
+    public record Source(BackrestRepository repository, RestorePlan plan) {}
+
+    /**
+     * The best first; never none.
+     *
+     * @throws IOException with the reason, if there is none
+     */
+    public List<Source> leadingTo(InstanceId self, List<BackrestRepository> among, Restoration restoration)
+            throws IOException {
+        var data = inspection.look() instanceof DataDirectory.Present present
+                ? Optional.of(present)
+                : Optional.<DataDirectory.Present>empty();
+
+        var system =
+                restoration.source().map(Restoration.Source::system).or(() -> data.map(DataDirectory.Present::system));
+        // An agent knows which timeline is live, but not since when.
+        var log = new TimelineLog(data
+                .filter(own -> system.equals(Optional.of(own.system())))
+                .map(own -> new TimelineLog.Period(own.system(), own.timeline(), Instant.MAX, false, Optional.empty()))
+                .stream()
+                .toList());
+        var catalogs = new LinkedHashMap<InstanceId, Catalog>();
+        catalogs.put(self, repositories.read(among, TIMEOUT));
+        var planner = new RestorePlanner(
+                catalogs, log, archive -> system.map(archive.system()::equals).orElse(true));
+        return switch (planner.plan(restoration)) {
+            case RestorePlanner.Choice.None(var why) -> throw new IOException(why);
+            case RestorePlanner.Choice.Found(var plans) ->
+                plans.stream()
+                        .flatMap(plan -> among.stream()
+                                .filter(one -> one.name().equals(plan.repository()))
+                                .map(one -> new Source(one, plan)))
+                        .toList();
+        };
+    }
+}

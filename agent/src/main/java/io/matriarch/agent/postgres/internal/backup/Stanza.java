@@ -1,0 +1,82 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.internal.backup.SystemArchive.StoredBackup;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a repository has under the name of a cluster. One that was built anew under the same name is another system; pgBackRest keeps what
+ * it has of each.
+ *
+ * @param archives one for each system, oldest first; WAL comes into the last
+ * @param trouble why nothing more is known
+ * @param owner empty if no backup names one
+ */
+public record Stanza(List<Archive> archives, Optional<String> trouble, Optional<StanzaOwner> owner) {
+
+    public Stanza {
+        archives = List.copyOf(archives);
+    }
+
+    /**
+     * What there is of one system.
+     *
+     * @param name by which pgBackRest knows it, such as {@code 15-1}
+     * @param newestWal the newest WAL file
+     * @param backups oldest first
+     */
+    record Archive(
+            String name,
+            SystemIdentifier system,
+            Optional<String> newestWal,
+            List<StoredBackup> backups,
+            int major,
+            long segmentBytes) {
+        Archive {
+            backups = List.copyOf(backups);
+        }
+    }
+
+    /** Of which nothing is known but why. */
+    static Stanza troubled(String trouble) {
+        return new Stanza(List.of(), Optional.of(trouble), Optional.empty());
+    }
+
+    /** Those of all systems. */
+    Stream<StoredBackup> backups() {
+        return archives.stream().flatMap(archive -> archive.backups().stream());
+    }
+
+    /** The one into which WAL comes. */
+    Optional<Archive> current() {
+        return archives.isEmpty() ? Optional.empty() : Optional.of(archives.getLast());
+    }
+
+    /**
+     * What is told of it: nothing of other systems, whose backups are of no use to the one that is there.
+     *
+     * @param ours that one; empty where there is none
+     */
+    public ArchiveReport report(
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<SystemIdentifier> ours) {
+        var archive = current()
+                .filter(there ->
+                        ours.filter(system -> !system.equals(there.system())).isEmpty());
+        return new ArchiveReport(
+                archive.map(Archive::backups).orElse(List.of()).stream()
+                        .filter(stored -> !stored.damaged())
+                        .map(StoredBackup::backup)
+                        .toList(),
+                archive.flatMap(Archive::newestWal),
+                trouble);
+    }
+
+    /** The last backup of the current system. */
+    public Optional<StoredBackup> newest() {
+        return current()
+                .flatMap(archive -> archive.backups().reversed().stream().findFirst());
+    }
+}

@@ -1,0 +1,201 @@
+package io.matriarch.agent.postgres.internal.catalog;
+
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.server.SqlStep;
+import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.catalog.CatalogOrder;
+import io.matriarch.protocol.internal.catalog.CatalogOrder.Retry;
+import io.matriarch.protocol.internal.catalog.CatalogReport;
+import io.matriarch.protocol.spec.DatabaseSpec;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * One attempt at a {@link CatalogOrder}. The first runs every statement that the declaration needs. A later one runs only those that have
+ * failed, so that an extension which waits for its package does not keep reverting what users change meanwhile.
+ */
+final class CatalogPass {
+
+    private static final String ROLES = "roles";
+
+    /** Extensions without a declared schema go where every role finds them, whatever the database has for its own sessions. */
+    private static final SqlStep PUBLIC_FIRST = new SqlStep(
+            "search_path",
+            "SELECT pg_catalog.set_config('search_path', 'public, ' || pg_catalog.current_setting('search_path'), false)");
+
+    private static final SqlStep AS_ITS_SESSIONS = new SqlStep("search_path", "RESET search_path");
+
+    private final Sql maintenance;
+    private final Function<DatabaseName, Sql> connections;
+    private final ServerSettings settings;
+    private final CatalogOrder order;
+    private final boolean afterInitdb;
+
+    private final List<String> changes = new ArrayList<>();
+    private final List<Shortfall> failures = new ArrayList<>();
+    private final Set<Retry> retries = new LinkedHashSet<>();
+    private final List<CatalogObject> dropped = new ArrayList<>();
+    private final List<CatalogObject> failedDrops = new ArrayList<>();
+
+    /** @param afterInitdb whether no database has anything of a user yet */
+    CatalogPass(
+            Sql maintenance,
+            Function<DatabaseName, Sql> connections,
+            ServerSettings settings,
+            CatalogOrder order,
+            boolean afterInitdb) {
+        this.maintenance = maintenance;
+        this.connections = connections;
+        this.settings = settings;
+        this.order = order;
+        this.afterInitdb = afterInitdb;
+    }
+
+    record Result(CatalogReport.Progress progress, List<Shortfall> failures) {}
+
+    Result run() {
+        // A database may be closed to connections below, and a role can be dropped only once its databases have their
+        // new owners.
+        order.drops().stream().filter(object -> object.database().isPresent()).forEach(this::drop);
+        attempt(ROLES, ROLES, maintenance, connection -> execute(ROLES, connection, roles(connection)));
+        if (order.cause() != CatalogOrder.Cause.RESTORE) {
+            settings.cluster().databases().forEach(this::database);
+        }
+        order.drops().stream().filter(object -> object.database().isEmpty()).forEach(this::drop);
+        return new Result(
+                new CatalogReport.Progress(order.leaving(failedDrops, List.copyOf(retries)), changes, dropped),
+                List.copyOf(failures));
+    }
+
+    private List<SqlStep> roles(Connection connection) throws SQLException {
+        return order.cause() == CatalogOrder.Cause.RESTORE
+                ? RoleConvergence.planPasswords(RoleConvergence.read(connection), settings.rolePasswords())
+                : Convergence.forRoles(connection, settings);
+    }
+
+    /** Created and filled before the next one, whose template it may be. */
+    private void database(DatabaseSpec spec) {
+        var outside = "database " + spec.name();
+        var inside = "contents of " + outside;
+        if (!isDue(outside) && !isDue(inside)) {
+            return;
+        }
+        var answer = maintenance.ask(Convergence.PATIENCE, connection -> {
+            var before = DatabaseConvergence.read(connection);
+            execute(outside, connection, Convergence.forDatabase(connection, spec, before, settings.cluster()));
+            return new Made(
+                    !before.containsKey(spec.name()),
+                    Optional.ofNullable(DatabaseConvergence.read(connection).get(spec.name())));
+        });
+        if (!(answer instanceof Sql.Answer.Value<Made>(var made))) {
+            failures.add(new Shortfall(outside + ": " + answer.problem()));
+            keep(outside);
+            keep(inside);
+        } else if (made.present().isEmpty()) {
+            // Unless its creation is tried again, it was dropped or renamed by hand.
+            if (retries.stream().anyMatch(retry -> retry.part().equals(outside))) {
+                keep(inside);
+            }
+        } else if (made.present().get().open()) {
+            try (var sql = connections.apply(spec.name())) {
+                attempt(inside, outside, sql, connection -> fill(inside, connection, spec, made));
+            }
+            attempt(
+                    inside,
+                    outside,
+                    maintenance,
+                    connection -> execute(inside, connection, DatabaseConvergence.planClosing(spec)));
+        }
+    }
+
+    private record Made(boolean isNew, Optional<DatabaseConvergence.Present> present) {}
+
+    private void fill(String part, Connection connection, DatabaseSpec spec, Made made) throws SQLException {
+        failures.addAll(SqlStep.execute(connection, List.of(PUBLIC_FIRST)));
+        if (made.isNew() || afterInitdb) {
+            execute(part, connection, DatabaseConvergence.planDrops(spec, DatabaseConvergence.readInside(connection)));
+        }
+        execute(part, connection, Convergence.inside(connection, spec, settings.cluster()));
+        failures.addAll(SqlStep.execute(connection, List.of(AS_ITS_SESSIONS)));
+        var baseline = settings.baselines().get(spec.name());
+        if (baseline != null
+                && made.present().filter(DatabaseConvergence::lacksBaseline).isPresent()) {
+            execute(part, "baseline of " + spec.name(), connection, DatabaseConvergence.planBaseline(spec, baseline));
+        }
+    }
+
+    private void drop(CatalogObject object) {
+        switch (new Dropping(maintenance, connections).drop(object)) {
+            case Dropping.Result.Gone _ -> dropped.add(object);
+            case Dropping.Result.Renamed _ -> changes.add(object.describe() + ": kept, because it has been renamed");
+            case Dropping.Result.Failed(var why) -> {
+                failures.addAll(why);
+                failedDrops.add(object);
+            }
+        }
+    }
+
+    @FunctionalInterface
+    private interface Work {
+        void on(Connection connection) throws SQLException;
+    }
+
+    private void attempt(String part, String object, Sql session, Work work) {
+        if (!isDue(part)) {
+            return;
+        }
+        var answer = session.ask(Convergence.PATIENCE, connection -> {
+            work.on(connection);
+            return true;
+        });
+        if (answer.toOptional().isEmpty()) {
+            failures.add(new Shortfall(object + ": " + answer.problem()));
+            keep(part);
+        }
+    }
+
+    private void execute(String part, Connection connection, List<SqlStep> steps) throws SQLException {
+        for (var step : steps) {
+            execute(part, step.object() + ": " + step.withoutValues(), connection, List.of(step));
+        }
+    }
+
+    /** @param name under which the steps are recorded and retried as one */
+    private void execute(String part, String name, Connection connection, List<SqlStep> steps) throws SQLException {
+        var retry = new Retry(part, Optional.of(name));
+        if (due(part).noneMatch(due -> due.statement().isEmpty() || due.equals(retry))) {
+            return;
+        }
+        var failed = SqlStep.execute(connection, steps);
+        if (failed.isEmpty()) {
+            changes.add(name);
+        } else {
+            failures.addAll(failed);
+            retries.add(retry);
+        }
+    }
+
+    /** What was due in a part that could not be tried stays due, and nothing more. */
+    private void keep(String part) {
+        due(part).forEach(retries::add);
+    }
+
+    private boolean isDue(String part) {
+        return due(part).findAny().isPresent();
+    }
+
+    private Stream<Retry> due(String part) {
+        return order.retries().orElse(List.of(new Retry(part, Optional.empty()))).stream()
+                .filter(retry -> retry.part().equals(part));
+    }
+}

@@ -1,0 +1,228 @@
+package io.matriarch.agent.postgres.internal.catalog;
+
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.Durations;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.server.SqlStep;
+import io.matriarch.agent.postgres.internal.slot.SlotConvergence;
+import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DatabaseSpec;
+import io.matriarch.protocol.spec.DefaultPrivilege;
+import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.protocol.spec.RoleSpec;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Keeps slots and Matriarch's own roles in order, and plans the steps to the declared roles and databases, which only a {@link CatalogPass} takes.
+ * Doing it twice changes nothing.
+ */
+public final class Convergence {
+
+    static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    /** A standby may be told to lead at any moment, which waits for this. */
+    private static final Duration PATIENCE_OF_STANDBY = Duration.ofSeconds(1);
+
+    private final Function<DatabaseName, Sql> connections;
+    private final Sql maintenance;
+    private Optional<List<Shortfall>> shortfalls = Optional.empty();
+
+    /**
+     * @param maintenance a connection of the superuser to the database {@code postgres}
+     * @param connections opens one to another database
+     */
+    public Convergence(Sql maintenance, Function<DatabaseName, Sql> connections) {
+        this.maintenance = maintenance;
+        this.connections = connections;
+    }
+
+    /** Of a primary: slots, Matriarch's own roles, and the order that it holds, if any. */
+    public Outcome ofPrimary(ServerSettings settings, CatalogWork work) {
+        var done = new ArrayList<SqlStep>();
+        // Standbys wait for these.
+        var answer = maintenance.ask(PATIENCE, connection -> {
+            List<Shortfall> failures = new ArrayList<>(slots(connection, settings, true));
+            failures.addAll(SqlStep.execute(connection, forReplicator(connection, settings), done::add));
+            return failures;
+        });
+        if (!(answer instanceof Sql.Answer.Value<List<Shortfall>>(var failed))) {
+            return outcome(answer, true);
+        }
+        var failures = new ArrayList<>(failed);
+        failures.addAll(work.carryOut(maintenance, connections, settings));
+        var exporter = maintenance.ask(
+                PATIENCE, connection -> SqlStep.execute(connection, forExporter(connection, settings), done::add));
+        work.converged(settings, done);
+        if (!(exporter instanceof Sql.Answer.Value<List<Shortfall>>(var more))) {
+            return outcome(exporter, true);
+        }
+        more.stream().filter(failure -> !failures.contains(failure)).forEach(failures::add);
+        return outcome(new Sql.Answer.Value<List<Shortfall>>(failures), true);
+    }
+
+    /** Of a standby: slots. All else comes with the WAL. */
+    public Outcome ofStandby(ServerSettings settings) {
+        return outcome(maintenance.ask(PATIENCE_OF_STANDBY, connection -> slots(connection, settings, false)), false);
+    }
+
+    /** What could not be made; empty when nobody can tell. */
+    public Optional<List<Shortfall>> shortfalls() {
+        return shortfalls;
+    }
+
+    private Outcome outcome(Sql.Answer<List<Shortfall>> answer, boolean databases) {
+        return switch (answer) {
+            case Sql.Answer.Value<List<Shortfall>>(var failures) -> {
+                shortfalls = Optional.of(failures);
+                yield failures.isEmpty()
+                        ? new Outcome.Done()
+                        : new Outcome.Failed(
+                                failures.stream().map(Shortfall::sentence).collect(Collectors.joining("; ")));
+            }
+            case Sql.Answer.TimedOut<List<Shortfall>>() ->
+                new Outcome.TimedOut(
+                        databases
+                                ? "the declared roles and databases were not applied within " + Durations.text(PATIENCE)
+                                : "the replication slots were not created within "
+                                        + Durations.text(PATIENCE_OF_STANDBY));
+            case Sql.Answer.Rejected<List<Shortfall>> rejected -> new Outcome.Failed(rejected.problem());
+            case Sql.Answer.Unreachable<List<Shortfall>> unreachable -> new Outcome.Failed(unreachable.problem());
+        };
+    }
+
+    private static List<Shortfall> slots(Connection connection, ServerSettings settings, boolean primary)
+            throws SQLException {
+        return SqlStep.execute(connection, forSlots(connection, settings, primary));
+    }
+
+    public static List<SqlStep> forSlots(Connection connection, ServerSettings settings, boolean primary)
+            throws SQLException {
+        return SlotConvergence.plan(connection, settings, primary);
+    }
+
+    /** What members of a primary need to stream and to rewind: slots and the replication role. */
+    public static List<SqlStep> forMembers(Connection connection, ServerSettings settings) throws SQLException {
+        var steps = new ArrayList<>(forSlots(connection, settings, true));
+        steps.addAll(forReplicator(connection, settings));
+        return steps;
+    }
+
+    private static List<SqlStep> forReplicator(Connection connection, ServerSettings settings) throws SQLException {
+        var steps = new ArrayList<SqlStep>();
+        var replicator = settings.cluster().inside().replicationRole();
+        var roles = RoleConvergence.read(connection);
+        // The primary that was to set it may have failed first.
+        settings.passwordChange()
+                .ifPresent(_ -> steps.addAll(RoleConvergence.planSuperuser(roles, settings.postgresPassword())));
+        steps.addAll(RoleConvergence.planReplicator(
+                replicator,
+                roles,
+                RoleConvergence.withheld(connection, replicator),
+                settings.replicationPassword(),
+                major(connection)));
+        return steps;
+    }
+
+    /** A rotation waits for its password. {@link CatalogGuard} creates the pooler's role and function. */
+    private static List<SqlStep> forExporter(Connection connection, ServerSettings settings) throws SQLException {
+        var cluster = settings.cluster();
+        if (cluster.around().metrics().isEmpty()) {
+            return List.of();
+        }
+        return RoleConvergence.plan(
+                List.of(cluster.role(MetricsSpec.ROLE.name()).orElse(MetricsSpec.ROLE)),
+                List.of(),
+                RoleConvergence.read(connection),
+                settings.rolePasswords(),
+                major(connection));
+    }
+
+    /** The steps to the declared roles. */
+    static List<SqlStep> forRoles(Connection connection, ServerSettings settings) throws SQLException {
+        return RoleConvergence.plan(
+                settings.cluster().allRoles(),
+                grantees(settings.cluster()),
+                RoleConvergence.read(connection),
+                settings.rolePasswords(),
+                major(connection));
+    }
+
+    /** The steps to a database, none of them inside. */
+    static List<SqlStep> forDatabase(
+            Connection connection,
+            DatabaseSpec spec,
+            Map<DatabaseName, DatabaseConvergence.Present> present,
+            ClusterSettings cluster)
+            throws SQLException {
+        return DatabaseConvergence.plan(spec, present, guests(spec.name(), cluster), major(connection));
+    }
+
+    /** The steps inside a database. */
+    static List<SqlStep> inside(Connection connection, DatabaseSpec spec, ClusterSettings cluster) throws SQLException {
+        // Before the schemas, which are made with them.
+        var steps = new ArrayList<>(PrivilegeConvergence.plan(
+                spec.name(),
+                cluster.inside().privileges(),
+                creators(spec, cluster),
+                PrivilegeConvergence.read(connection)));
+        steps.addAll(DatabaseConvergence.planInside(spec, DatabaseConvergence.readInside(connection)));
+        if (!PasswordLookupFunction.isThere(connection, spec.name(), cluster)) {
+            steps.addAll(PasswordLookupFunction.plan(spec.name(), cluster));
+        }
+        return steps;
+    }
+
+    private static List<RoleName> grantees(ClusterSettings cluster) {
+        return cluster.inside().privileges().stream()
+                .map(DefaultPrivilege::grantee)
+                .distinct()
+                .toList();
+    }
+
+    private static int major(Connection connection) throws SQLException {
+        return connection.getMetaData().getDatabaseMajorVersion();
+    }
+
+    /** Members, which rewind, exporters, and a pooler that asks for passwords. */
+    private static List<RoleName> guests(DatabaseName database, ClusterSettings cluster) {
+        return Stream.of(
+                        Stream.of(cluster.inside().replicationRole()),
+                        cluster.allRoles().stream().map(RoleSpec::name).filter(MetricsSpec.ROLE.name()::equals),
+                        Optional.ofNullable(cluster.askers().get(database)).stream())
+                .flatMap(guests -> guests)
+                .toList();
+    }
+
+    /** Who is expected to make something in a database: its owner, the superuser, and whoever may create wherever he likes. */
+    private static Set<RoleName> creators(DatabaseSpec spec, ClusterSettings cluster) {
+        var creators = new LinkedHashSet<RoleName>();
+        creators.add(new RoleName(Configuration.SUPERUSER));
+        spec.owner().ifPresent(creators::add);
+        for (var privilege : cluster.inside().privileges()) {
+            if (privilege.privileges().contains("CREATE")) {
+                creators.add(privilege.grantee());
+                cluster.roles().stream()
+                        .filter(role -> role.memberOf().contains(privilege.grantee()))
+                        .map(RoleSpec::name)
+                        .forEach(creators::add);
+            }
+        }
+        return creators;
+    }
+}

@@ -1,0 +1,351 @@
+package io.matriarch.agent.postgres.internal.catalog;
+
+import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.agent.postgres.internal.server.SqlStep;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.spec.DatabaseDetails.Absent;
+import io.matriarch.protocol.spec.DatabaseDetails.Creation;
+import io.matriarch.protocol.spec.DatabaseDetails.LocaleProvider;
+import io.matriarch.protocol.spec.DatabaseSpec;
+import java.sql.Array;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The steps from the databases there are to the declared ones. No database is dropped here. */
+final class DatabaseConvergence {
+
+    private static final int STRATEGY_SINCE = 15;
+    private static final int ICU_RULES_SINCE = 16;
+
+    /** A setting of databases that are made, and still without their baseline. */
+    private static final String LACKING = "matriarch.lacks_baseline";
+
+    private DatabaseConvergence() {}
+
+    /**
+     * A database as it is; its encoding and locale are for ever, and its tablespace stays, since moving it would lock everybody out.
+     *
+     * @param mayConnect those to whom it was granted by name
+     */
+    record Present(
+            RoleName owner,
+            int connectionLimit,
+            boolean publicMayConnect,
+            List<RoleName> mayConnect,
+            boolean template,
+            boolean open,
+            Optional<String> comment,
+            SortedMap<String, String> settings,
+            String encoding,
+            String tablespace) {}
+
+    /** All databases by name. */
+    static SortedMap<DatabaseName, Present> read(Connection connection) throws SQLException {
+        var databases = new TreeMap<DatabaseName, Present>();
+        try (var statement = connection.createStatement();
+                var rows = statement.executeQuery("""
+                        SELECT d.datname, pg_catalog.pg_get_userbyid(d.datdba), d.datconnlimit,
+                               EXISTS (SELECT FROM pg_catalog.aclexplode(coalesce(d.datacl,
+                                           pg_catalog.acldefault('d', d.datdba))) a
+                                       WHERE a.grantee = 0 AND a.privilege_type = 'CONNECT'),
+                               d.datistemplate, pg_catalog.shobj_description(d.oid, 'pg_database'),
+                               (SELECT s.setconfig FROM pg_catalog.pg_db_role_setting s
+                                WHERE s.setdatabase = d.oid AND s.setrole = 0),
+                               array(SELECT pg_catalog.pg_get_userbyid(a.grantee) FROM pg_catalog.aclexplode(d.datacl) a
+                                     WHERE a.grantee <> 0 AND a.privilege_type = 'CONNECT'),
+                               d.datallowconn, pg_catalog.pg_encoding_to_char(d.encoding), t.spcname
+                        FROM pg_catalog.pg_database d JOIN pg_catalog.pg_tablespace t ON t.oid = d.dattablespace
+                        """)) {
+            while (rows.next()) {
+                var name = CatalogNames.database(rows.getString(1));
+                if (name.isEmpty()) {
+                    continue;
+                }
+                databases.put(
+                        name.get(),
+                        new Present(
+                                CatalogNames.role(rows.getString(2)),
+                                rows.getInt(3),
+                                rows.getBoolean(4),
+                                names(rows.getArray(8)),
+                                rows.getBoolean(5),
+                                rows.getBoolean(9),
+                                Optional.ofNullable(rows.getString(6)),
+                                SessionSettings.of(rows.getArray(7)),
+                                rows.getString(10),
+                                rows.getString(11)));
+            }
+        }
+        return databases;
+    }
+
+    private static List<RoleName> names(Array array) throws SQLException {
+        var names = new ArrayList<RoleName>();
+        for (var name : (Object[]) array.getArray()) {
+            names.add(CatalogNames.role(name.toString()));
+        }
+        return names;
+    }
+
+    /**
+     * What is done from the maintenance database.
+     *
+     * @param guests who may connect to any database
+     * @param major version of the server
+     */
+    static List<SqlStep> plan(DatabaseSpec spec, Map<DatabaseName, Present> present, List<RoleName> guests, int major) {
+        var steps = new ArrayList<SqlStep>();
+        var object = "database " + spec.name();
+        var name = Quoting.identifier(spec.name().value());
+        var existing = Optional.ofNullable(present.get(spec.name()));
+        if (existing.isEmpty()) {
+            steps.add(new SqlStep(object, "CREATE DATABASE " + name + options(spec, major)));
+            spec.more()
+                    .creation()
+                    .flatMap(Creation::baseline)
+                    .ifPresent(_ ->
+                            steps.add(new SqlStep(object, "ALTER DATABASE %s SET %s TO on".formatted(name, LACKING))));
+        } else {
+            steps.addAll(alterations(spec, object, name, existing.get()));
+        }
+        if (major < ICU_RULES_SINCE
+                && spec.more().provider().flatMap(LocaleProvider::rules).isPresent()) {
+            steps.add(SqlStep.refusal(object, "icu_rules", ICU_RULES_SINCE));
+        }
+        if (spec.revokeConnect()) {
+            var lacking = Stream.concat(guests.stream(), spec.more().guests().orElse(List.of()).stream())
+                    .distinct()
+                    .filter(role -> existing.filter(there -> there.mayConnect().contains(role))
+                            .isEmpty())
+                    .map(role -> Quoting.identifier(role.value()))
+                    .collect(Collectors.joining(", "));
+            if (!lacking.isEmpty()) {
+                steps.add(new SqlStep(object, "GRANT CONNECT ON DATABASE " + name + " TO " + lacking));
+            }
+        }
+        if (spec.revokeConnect() && existing.map(Present::publicMayConnect).orElse(true)) {
+            steps.add(new SqlStep(object, "REVOKE CONNECT ON DATABASE " + name + " FROM PUBLIC"));
+        } else if (spec.more().connect().orElse(false)
+                && !existing.map(Present::publicMayConnect).orElse(true)) {
+            steps.add(new SqlStep(object, "GRANT CONNECT ON DATABASE " + name + " TO PUBLIC"));
+        }
+        spec.more()
+                .template()
+                .filter(wanted -> !wanted.equals(existing.map(Present::template).orElse(false)))
+                .ifPresent(
+                        wanted -> steps.add(new SqlStep(object, "ALTER DATABASE " + name + " IS_TEMPLATE " + wanted)));
+        steps.addAll(SessionSettings.plan(
+                object,
+                "ALTER DATABASE " + name,
+                spec.more().parameters(),
+                existing.map(Present::settings).orElseGet(Collections::emptySortedMap)));
+        spec.comment()
+                .filter(comment ->
+                        !existing.flatMap(Present::comment).orElse("").equals(comment))
+                .ifPresent(comment -> steps.add(
+                        new SqlStep(object, "COMMENT ON DATABASE " + name + " IS " + Quoting.literal(comment))));
+        return steps;
+    }
+
+    /** Whether it still lacks the SQL that it begins with. */
+    static boolean lacksBaseline(Present database) {
+        return database.settings().containsKey(LACKING);
+    }
+
+    /**
+     * The SQL that it begins with: all of it or nothing, unless it commits in between, and once. The server logs none of it, for there may be
+     * passwords.
+     */
+    static List<SqlStep> planBaseline(DatabaseSpec spec, Secret baseline) {
+        var name = Quoting.identifier(spec.name().value());
+        return Stream.of(
+                        "SET log_statement TO none",
+                        "SET log_min_duration_statement TO -1",
+                        "SET log_min_error_statement TO panic",
+                        "ALTER DATABASE %s RESET %s;\n".formatted(name, LACKING) + baseline.value())
+                .map(sql -> new SqlStep("baseline of " + spec.name(), sql))
+                .toList();
+    }
+
+    /** What is done when it is filled. */
+    static List<SqlStep> planClosing(DatabaseSpec spec) {
+        return spec.more().open().filter(open -> !open).stream()
+                .map(_ -> allowConnections(spec, false))
+                .toList();
+    }
+
+    private static SqlStep allowConnections(DatabaseSpec spec, boolean allowed) {
+        return new SqlStep(
+                "database " + spec.name(),
+                "ALTER DATABASE " + Quoting.identifier(spec.name().value()) + " ALLOW_CONNECTIONS " + allowed);
+    }
+
+    /** The schemas of a database with their owners, and its extensions. */
+    record Inside(SortedMap<String, RoleName> schemas, List<String> extensions) {}
+
+    static Inside readInside(Connection connection) throws SQLException {
+        var schemas = new TreeMap<String, RoleName>();
+        var extensions = new ArrayList<String>();
+        try (var statement = connection.createStatement();
+                var rows = statement.executeQuery("""
+                        SELECT nspname, pg_catalog.pg_get_userbyid(nspowner) FROM pg_catalog.pg_namespace
+                        UNION ALL SELECT extname, NULL FROM pg_catalog.pg_extension
+                        """)) {
+            while (rows.next()) {
+                var owner = Optional.ofNullable(rows.getString(2));
+                if (owner.isPresent()) {
+                    schemas.put(rows.getString(1), CatalogNames.role(owner.get()));
+                } else {
+                    extensions.add(rows.getString(1));
+                }
+            }
+        }
+        return new Inside(schemas, extensions);
+    }
+
+    /** What is done inside the database. */
+    static List<SqlStep> planInside(DatabaseSpec spec, Inside present) {
+        var steps = new ArrayList<SqlStep>();
+        for (var schema : lacking(spec.schemas(), present.schemas().keySet())) {
+            steps.add(new SqlStep(
+                    "schema " + spec.name() + "." + schema,
+                    "CREATE SCHEMA IF NOT EXISTS " + Quoting.identifier(schema)
+                            + spec.owner()
+                                    .map(owner -> " AUTHORIZATION " + Quoting.identifier(owner.value()))
+                                    .orElse("")));
+        }
+        spec.more()
+                .schemaOwners()
+                .ifPresent(owners -> owners.forEach((schema, owner) -> {
+                    if (!owner.equals(present.schemas().get(schema))) {
+                        steps.add(new SqlStep(
+                                "schema " + spec.name() + "." + schema,
+                                "ALTER SCHEMA " + Quoting.identifier(schema) + " OWNER TO "
+                                        + Quoting.identifier(owner.value())));
+                    }
+                }));
+        for (var extension : lacking(spec.extensions(), present.extensions())) {
+            steps.add(new SqlStep(
+                    "extension " + extension + " in " + spec.name(),
+                    "CREATE EXTENSION IF NOT EXISTS " + Quoting.identifier(extension)
+                            + Optional.ofNullable(spec.more().extensionSchemas().get(extension))
+                                    .map(schema -> " SCHEMA " + Quoting.identifier(schema))
+                                    .orElse("")
+                            + " CASCADE"));
+        }
+        return steps;
+    }
+
+    /** What a new database is not to keep of its template. Without CASCADE; the last extensions may depend on those before. */
+    static List<SqlStep> planDrops(DatabaseSpec spec, Inside present) {
+        var steps = new ArrayList<SqlStep>();
+        var absent = spec.more().absent().orElse(Absent.NONE);
+        for (var extension : absent.extensions().reversed()) {
+            if (!present.extensions().contains(extension)) {
+                continue;
+            }
+            steps.add(new SqlStep(
+                    "extension " + extension + " in " + spec.name(),
+                    "DROP EXTENSION IF EXISTS " + Quoting.identifier(extension)));
+        }
+        for (var schema : absent.schemas()) {
+            if (!present.schemas().containsKey(schema)) {
+                continue;
+            }
+            steps.add(new SqlStep(
+                    "schema " + spec.name() + "." + schema, "DROP SCHEMA IF EXISTS " + Quoting.identifier(schema)));
+        }
+        return steps;
+    }
+
+    private static List<String> lacking(List<String> declared, Collection<String> present) {
+        return declared.stream().filter(name -> !present.contains(name)).toList();
+    }
+
+    private static List<SqlStep> alterations(DatabaseSpec spec, String object, String name, Present existing) {
+        var steps = new ArrayList<SqlStep>();
+        spec.encoding()
+                .filter(encoding -> !plain(encoding).equals(plain(existing.encoding())))
+                .ifPresent(_ -> steps.add(SqlStep.refusal(
+                        object,
+                        "its encoding is %s and cannot be changed after CREATE DATABASE"
+                                .formatted(existing.encoding()))));
+        spec.more()
+                .creation()
+                .flatMap(Creation::tablespace)
+                .filter(tablespace -> !tablespace.equals(existing.tablespace()))
+                .ifPresent(_ -> steps.add(SqlStep.refusal(
+                        object,
+                        "its tablespace is %s; move it with ALTER DATABASE ... SET TABLESPACE"
+                                .formatted(existing.tablespace()))));
+        spec.owner()
+                .filter(owner -> !owner.equals(existing.owner()))
+                .ifPresent(owner -> steps.add(new SqlStep(
+                        object, "ALTER DATABASE " + name + " OWNER TO " + Quoting.identifier(owner.value()))));
+        if (spec.more().open().orElse(false) && !existing.open()) {
+            steps.add(allowConnections(spec, true));
+        }
+        if (spec.connectionLimit() != existing.connectionLimit()) {
+            steps.add(new SqlStep(object, "ALTER DATABASE " + name + " CONNECTION LIMIT " + spec.connectionLimit()));
+        }
+        return steps;
+    }
+
+    /** UTF8, utf-8 and UTF_8 are the same to PostgreSQL. */
+    private static String plain(String encoding) {
+        return encoding.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
+    }
+
+    private static String options(DatabaseSpec spec, int major) {
+        var options = new StringBuilder();
+        spec.owner().ifPresent(owner -> options.append(" OWNER ").append(Quoting.identifier(owner.value())));
+        var collation = spec.more().collation().or(spec::locale);
+        var characterType = spec.more().characterType().or(spec::locale);
+        // Only the pristine template takes another encoding or locale than its own.
+        var template = spec.template()
+                .or(() -> Optional.of("template0")
+                        .filter(_ -> Stream.of(
+                                        spec.encoding(),
+                                        collation,
+                                        characterType,
+                                        spec.more().provider())
+                                .anyMatch(Optional::isPresent)));
+        template.ifPresent(name -> options.append(" TEMPLATE ").append(Quoting.identifier(name)));
+        spec.encoding().ifPresent(name -> options.append(" ENCODING ").append(Quoting.literal(name)));
+        collation.ifPresent(name -> options.append(" LC_COLLATE ").append(Quoting.literal(name)));
+        characterType.ifPresent(name -> options.append(" LC_CTYPE ").append(Quoting.literal(name)));
+        spec.more().provider().ifPresent(provider -> {
+            options.append(" LOCALE_PROVIDER ").append(provider.kind());
+            provider.locale()
+                    .ifPresent(name -> options.append(' ')
+                            .append(provider.kind())
+                            .append("_LOCALE ")
+                            .append(Quoting.literal(name)));
+            provider.rules()
+                    .filter(_ -> major >= ICU_RULES_SINCE)
+                    .ifPresent(rules -> options.append(" ICU_RULES ").append(Quoting.literal(rules)));
+        });
+        var creation = spec.more().creation().orElse(Creation.USUAL);
+        creation.tablespace().ifPresent(name -> options.append(" TABLESPACE ").append(Quoting.identifier(name)));
+        // Older ones know but one, and what comes of it is the same.
+        creation.strategy()
+                .filter(_ -> major >= STRATEGY_SINCE)
+                .ifPresent(strategy -> options.append(" STRATEGY ").append(strategy));
+        return options.append(" CONNECTION LIMIT ")
+                .append(spec.connectionLimit())
+                .toString();
+    }
+}

@@ -1,0 +1,161 @@
+package io.matriarch.agent.postgres.internal.catalog;
+
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.server.SqlStep;
+import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.agent.DriftReport;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.spec.DatabaseSpec;
+import io.matriarch.runtime.Deadline;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What somebody has changed by hand inside a primary: the steps that an {@code apply} would take, none of which is taken. */
+public final class Drift {
+
+    private final Function<DatabaseName, Sql> connections;
+    private final ServerSettings settings;
+    private final List<Shortfall> known;
+    private final List<SqlStep> steps = new ArrayList<>();
+
+    /** @param known what could not be made before, and is told of elsewhere */
+    public Drift(Function<DatabaseName, Sql> connections, ServerSettings settings, List<Shortfall> known) {
+        this.connections = connections;
+        this.settings = settings;
+        this.known = known;
+    }
+
+    /** The differences for a plan, and those of {@code drops} that exist. */
+    public DriftReport by(Deadline deadline, List<CatalogObject> drops) {
+        var found = drops.isEmpty() ? Optional.<List<CatalogObject>>empty() : find(drops, deadline);
+        var problem = compare(deadline, true);
+        return new DriftReport(
+                sentences(),
+                drops.isEmpty() || found.isPresent()
+                        ? problem
+                        : problem.or(() -> Optional.of("the objects to drop could not be looked up")),
+                found);
+    }
+
+    /** The users' objects that differ, by name, including those that exist although they are declared absent. */
+    List<String> objects(Deadline deadline) {
+        compare(deadline, false);
+        var absent = CatalogObject.absentIn(settings.cluster());
+        var unwanted = absent.isEmpty()
+                ? List.<CatalogObject>of()
+                : find(absent, deadline).orElse(List.of());
+        return Stream.concat(
+                        steps.stream().map(SqlStep::object).distinct(),
+                        unwanted.stream().map(object -> object.withoutOid().describe() + " (declared absent)"))
+                .toList();
+    }
+
+    /** Returns why not everything could be compared. */
+    private Optional<String> compare(Deadline deadline, boolean withMembers) {
+        var outside = look(Sql.MAINTENANCE, deadline, connection -> outside(connection, withMembers));
+        return outside instanceof Sql.Answer.Value<List<DatabaseSpec>>(var databases)
+                ? databases.stream()
+                        .flatMap(spec -> inside(spec, deadline).stream())
+                        .findFirst()
+                : Optional.of(outside.problem());
+    }
+
+    /** Empty unless a primary has answered for all of them. Nothing is found in a database that is missing or closed. */
+    private Optional<List<CatalogObject>> find(List<CatalogObject> wanted, Deadline deadline) {
+        var databases = look(
+                        Sql.MAINTENANCE,
+                        deadline,
+                        connection -> Sql.acceptsWrites(connection)
+                                ? Sql.values(
+                                        connection, "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn")
+                                : List.<String>of())
+                .toOptional()
+                .orElse(List.of());
+        if (databases.isEmpty()) {
+            return Optional.empty();
+        }
+        var found = new ArrayList<CatalogObject>();
+        var byDatabase = wanted.stream()
+                .filter(object -> object.database()
+                        .map(name -> databases.contains(name.value()))
+                        .orElse(true))
+                .collect(Collectors.groupingBy(
+                        object -> object.database().orElse(Sql.MAINTENANCE), LinkedHashMap::new, Collectors.toList()));
+        for (var group : byDatabase.entrySet()) {
+            var answer = look(group.getKey(), deadline, connection -> {
+                var some = new ArrayList<CatalogObject>();
+                for (var object : group.getValue()) {
+                    Dropping.find(connection, object).ifPresent(some::add);
+                }
+                return some;
+            });
+            if (answer.toOptional().isEmpty()) {
+                return Optional.empty();
+            }
+            found.addAll(answer.toOptional().get());
+        }
+        return Optional.of(found);
+    }
+
+    /** Returns the databases that can be looked into; none on a standby, whose contents are those of its primary. */
+    private List<DatabaseSpec> outside(Connection connection, boolean withMembers) throws SQLException {
+        if (!Sql.acceptsWrites(connection)) {
+            return List.of();
+        }
+        if (withMembers) {
+            steps.addAll(Convergence.forMembers(connection, settings));
+        }
+        steps.addAll(Convergence.forRoles(connection, settings));
+        var present = DatabaseConvergence.read(connection);
+        var there = new ArrayList<DatabaseSpec>();
+        for (var spec : settings.cluster().databases()) {
+            steps.addAll(Convergence.forDatabase(connection, spec, present, settings.cluster()));
+            Optional.ofNullable(present.get(spec.name()))
+                    .filter(DatabaseConvergence.Present::open)
+                    .ifPresent(_ -> there.add(spec));
+        }
+        return there;
+    }
+
+    private Optional<String> inside(DatabaseSpec spec, Deadline deadline) {
+        var answer = look(
+                spec.name(),
+                deadline,
+                connection -> steps.addAll(Convergence.inside(connection, spec, settings.cluster())));
+        steps.addAll(DatabaseConvergence.planClosing(spec));
+        return Optional.of(answer.problem())
+                .filter(problem -> !problem.isEmpty())
+                .map(problem -> "database " + spec.name() + ": " + problem);
+    }
+
+    private <T> Sql.Answer<T> look(DatabaseName database, Deadline deadline, Sql.Question<T> question) {
+        if (deadline.hasPassed()) {
+            return new Sql.Answer.TimedOut<>();
+        }
+        try (var sql = connections.apply(database)) {
+            return sql.ask(deadline.left(), question);
+        }
+    }
+
+    private List<String> sentences() {
+        return steps.stream()
+                .filter(step -> known.stream().noneMatch(lack -> lack.isOf(step.object())))
+                .collect(Collectors.groupingBy(
+                        SqlStep::object,
+                        LinkedHashMap::new,
+                        Collectors.mapping(SqlStep::withoutValues, Collectors.joining(", "))))
+                .entrySet()
+                .stream()
+                .map(group -> group.getKey() + ": " + group.getValue())
+                .toList();
+    }
+}

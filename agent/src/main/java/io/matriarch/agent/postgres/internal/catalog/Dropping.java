@@ -1,0 +1,151 @@
+package io.matriarch.agent.postgres.internal.catalog;
+
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.server.SqlStep;
+import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Drops an object only if it has both the name and the OID that the order gives, so a second attempt cannot reach a successor. */
+final class Dropping {
+
+    private final Sql maintenance;
+    private final Function<DatabaseName, Sql> connections;
+
+    Dropping(Sql maintenance, Function<DatabaseName, Sql> connections) {
+        this.maintenance = maintenance;
+        this.connections = connections;
+    }
+
+    sealed interface Result {
+
+        /** Dropped now, or before: by a primary that could not report it, or by hand. */
+        record Gone() implements Result {}
+
+        record Renamed() implements Result {}
+
+        record Failed(List<Shortfall> why) implements Result {}
+    }
+
+    /** The object of that name, with its OID. The connection is to its database. */
+    static Optional<CatalogObject> find(Connection connection, CatalogObject declared) throws SQLException {
+        var query =
+                "SELECT oid FROM (%s) o WHERE name = %s".formatted(catalog(declared), Quoting.literal(declared.name()));
+        return Sql.values(connection, query).stream().findFirst().map(oid -> declared.withOid(Long.parseLong(oid)));
+    }
+
+    private static List<String> presentName(Connection connection, CatalogObject object) throws SQLException {
+        return Sql.values(
+                connection,
+                "SELECT name FROM (%s) o WHERE oid::bigint = %s"
+                        .formatted(catalog(object), object.oid().orElseThrow()));
+    }
+
+    private static String catalog(CatalogObject object) {
+        return switch (object.kind()) {
+            case EXTENSION -> "SELECT oid, extname AS name FROM pg_catalog.pg_extension";
+            case SCHEMA -> "SELECT oid, nspname AS name FROM pg_catalog.pg_namespace";
+            case DATABASE -> "SELECT oid, datname AS name FROM pg_catalog.pg_database";
+            case ROLE -> "SELECT oid, rolname AS name FROM pg_catalog.pg_roles";
+        };
+    }
+
+    Result drop(CatalogObject object) {
+        if (object.database().isEmpty()) {
+            return drop(object, maintenance);
+        }
+        try (var sql = connections.apply(object.database().get())) {
+            return drop(object, sql);
+        }
+    }
+
+    private Result drop(CatalogObject target, Sql session) {
+        var object = target.withoutOid().describe();
+        var answer = session.ask(Convergence.PATIENCE, connection -> presentName(connection, target));
+        if (!(answer instanceof Sql.Answer.Value<List<String>>(var names))) {
+            return new Result.Failed(List.of(new Shortfall(object + ": " + answer.problem())));
+        }
+        if (!names.contains(target.name())) {
+            return names.isEmpty() ? new Result.Gone() : new Result.Renamed();
+        }
+        var name = Quoting.identifier(target.name());
+        var failures = switch (target.kind()) {
+            // Without CASCADE: the plan has not named what depends on them.
+            case EXTENSION -> execute(session, object, "DROP EXTENSION " + name);
+            case SCHEMA -> execute(session, object, "DROP SCHEMA " + name);
+            case DATABASE ->
+                execute(
+                        session,
+                        object,
+                        "DO " + Quoting.literal(noTemplate(name)),
+                        "DROP DATABASE " + name + " WITH (FORCE)");
+            case ROLE -> dropRole(object, target.name());
+        };
+        return failures.isEmpty() ? new Result.Gone() : new Result.Failed(failures);
+    }
+
+    private List<Shortfall> dropRole(String object, String role) {
+        var answer = maintenance.ask(Convergence.PATIENCE, connection -> databasesOf(connection, role));
+        if (!(answer instanceof Sql.Answer.Value<List<DatabaseName>>(var databases))) {
+            return List.of(new Shortfall(object + ": " + answer.problem()));
+        }
+        var name = Quoting.identifier(role);
+        var failures = new ArrayList<Shortfall>();
+        databases.forEach(database -> failures.addAll(disown(object, name, database)));
+        return failures.isEmpty() ? execute(maintenance, object, "DROP ROLE " + name) : failures;
+    }
+
+    /** PostgreSQL drops no template. */
+    private static String noTemplate(String database) {
+        return "BEGIN ALTER DATABASE %s IS_TEMPLATE false; EXCEPTION WHEN invalid_catalog_name THEN NULL; END"
+                .formatted(database);
+    }
+
+    /** Every database, since it may own something in each; none when there is no such role. Its sessions end, and none begins. */
+    private static List<DatabaseName> databasesOf(Connection connection, String role) throws SQLException {
+        try (var search = connection.prepareStatement("""
+                SELECT d.datname FROM pg_catalog.pg_database d
+                WHERE d.datallowconn AND EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = ?)
+                """)) {
+            search.setString(1, role);
+            var databases = new ArrayList<DatabaseName>();
+            try (var rows = search.executeQuery()) {
+                while (rows.next()) {
+                    CatalogNames.database(rows.getString(1)).ifPresent(databases::add);
+                }
+            }
+            if (!databases.isEmpty()) {
+                try (var statement = connection.createStatement()) {
+                    statement.execute("ALTER ROLE " + Quoting.identifier(role) + " NOLOGIN");
+                    statement.execute("SELECT pg_catalog.pg_terminate_backend(pid) FROM pg_catalog.pg_stat_activity"
+                            + " WHERE usename = " + Quoting.literal(role));
+                }
+            }
+            return databases;
+        }
+    }
+
+    /** What it owns goes to the superuser; what was granted to it is revoked. One transaction, or DROP OWNED could drop its tables. */
+    private List<Shortfall> disown(String object, String name, DatabaseName database) {
+        var body = "BEGIN REASSIGN OWNED BY %1$s TO %2$s; DROP OWNED BY %1$s; END"
+                .formatted(name, Configuration.SUPERUSER);
+        try (var sql = connections.apply(database)) {
+            return execute(sql, object, "DO " + Quoting.literal(body));
+        }
+    }
+
+    private static List<Shortfall> execute(Sql session, String object, String... statements) {
+        var steps = Stream.of(statements).map(sql -> new SqlStep(object, sql)).toList();
+        var answer = session.ask(Convergence.PATIENCE, connection -> SqlStep.execute(connection, steps));
+        return answer.toOptional().orElseGet(() -> List.of(new Shortfall(object + ": " + answer.problem())));
+    }
+}

@@ -1,0 +1,96 @@
+package io.matriarch.agent.postgres.internal.catalog;
+
+import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.agent.postgres.internal.server.SqlStep;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
+import io.matriarch.protocol.spec.RoleSpec;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Creates and checks the function that {@link io.matriarch.agent.postgres.PasswordLookup#QUERY} calls. */
+public final class PasswordLookupFunction {
+
+    private static final String SCHEMA = "matriarch";
+
+    public static final String FUNCTION = SCHEMA + ".password_of";
+
+    private PasswordLookupFunction() {}
+
+    /** Whether a database tells its pooler what it shall, or shall tell none. */
+    static boolean isThere(Connection connection, DatabaseName database, ClusterSettings cluster) throws SQLException {
+        var asker = cluster.askers().get(database);
+        if (asker == null) {
+            return true;
+        }
+        try (var statement = connection.prepareStatement("""
+                SELECT p.prosrc = ? AND p.prosecdef AND p.proowner = s.oid AND n.nspowner = s.oid
+                       AND pg_catalog.has_schema_privilege(a.oid, n.oid, 'USAGE')
+                       AND pg_catalog.has_function_privilege(a.oid, p.oid, 'EXECUTE')
+                       AND NOT pg_catalog.has_function_privilege('public', p.oid, 'EXECUTE')
+                FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_namespace n ON n.oid = p.pronamespace
+                JOIN pg_catalog.pg_roles a ON a.rolname = ? JOIN pg_catalog.pg_roles s ON s.rolname = current_user
+                WHERE p.oid = pg_catalog.to_regprocedure(?)
+                """)) {
+            statement.setString(1, answer(asker, outsiders(cluster)));
+            statement.setString(2, asker.value());
+            statement.setString(3, FUNCTION + "(pg_catalog.text)");
+            try (var row = statement.executeQuery()) {
+                return row.next() && row.getBoolean(1);
+            }
+        }
+    }
+
+    /** The steps to the databases of {@code cluster} that tell their pooler; none for others. */
+    static List<SqlStep> plan(DatabaseName database, ClusterSettings cluster) {
+        return Optional.ofNullable(cluster.askers().get(database))
+                .map(asker -> plan(database, asker, outsiders(cluster)))
+                .orElse(List.of());
+    }
+
+    private static List<SqlStep> plan(DatabaseName database, RoleName asker, List<RoleName> outsiders) {
+        var object = "PgBouncer auth_query function in " + database;
+        var role = Quoting.identifier(asker.value());
+        return List.of(
+                new SqlStep(object, "CREATE SCHEMA IF NOT EXISTS " + SCHEMA),
+                new SqlStep(object, "ALTER SCHEMA " + SCHEMA + " OWNER TO CURRENT_USER"),
+                new SqlStep(
+                        object,
+                        "CREATE OR REPLACE FUNCTION " + FUNCTION + "(pg_catalog.text)"
+                                + " RETURNS TABLE (name pg_catalog.text, secret pg_catalog.text)"
+                                + " LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS "
+                                + Quoting.literal(answer(asker, outsiders))
+                                // In one transaction, or a user's function that cannot be replaced would run as the
+                                // superuser.
+                                + "; ALTER FUNCTION " + FUNCTION + "(pg_catalog.text) OWNER TO CURRENT_USER"),
+                new SqlStep(object, "REVOKE ALL ON FUNCTION " + FUNCTION + "(pg_catalog.text) FROM PUBLIC"),
+                new SqlStep(object, "GRANT USAGE ON SCHEMA " + SCHEMA + " TO " + role),
+                new SqlStep(object, "GRANT EXECUTE ON FUNCTION " + FUNCTION + "(pg_catalog.text) TO " + role));
+    }
+
+    private static List<RoleName> outsiders(ClusterSettings cluster) {
+        var users = cluster.around().pooler().stream()
+                .flatMap(pooler -> pooler.users().stream())
+                .map(PooledUser::name)
+                .toList();
+        return cluster.roles().stream()
+                .map(RoleSpec::name)
+                .filter(name -> !users.contains(name))
+                .toList();
+    }
+
+    private static String answer(RoleName asker, List<RoleName> outsiders) {
+        return """
+                SELECT rolname::pg_catalog.text, rolpassword::pg_catalog.text FROM pg_catalog.pg_authid
+                WHERE session_user = %s AND rolname = $1 AND rolcanlogin AND NOT rolsuper AND NOT rolreplication
+                  AND (rolvaliduntil IS NULL OR rolvaliduntil > pg_catalog.now())
+                  AND rolname <> ALL (ARRAY[%s]::pg_catalog.name[])""".formatted(
+                Quoting.literal(asker.value()),
+                outsiders.stream().map(name -> Quoting.literal(name.value())).collect(Collectors.joining(", ")));
+    }
+}

@@ -1,0 +1,42 @@
+package io.matriarch.agent.postgres.internal.directory;
+
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.protocol.id.OperationId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Where data of another time lie until they are taken, beside the data directory; and the mark by which they are known afterwards. */
+public final class RestoredData {
+
+    public static final String BEING_MADE = ".restoring-";
+    public static final String MADE = ".restored-";
+
+    private static final String MARK = "matriarch.restored";
+
+    private RestoredData() {}
+
+    /** What that restore has made, if it has. */
+    public static Path of(Path data, OperationId restore) {
+        return data.resolveSibling(data.getFileName() + MADE + restore);
+    }
+
+    /** Says in {@code directory} which restore has made it. */
+    public static void mark(ServerFiles files, Path directory, OperationId restore) throws IOException {
+        files.write(directory.resolve(MARK), restore + "\n");
+    }
+
+    /** The restore that a data directory comes from. A copy comes from the same. */
+    public static Optional<OperationId> madeBy(Path data) throws IOException {
+        var mark = data.resolve(MARK);
+        if (!Files.exists(mark)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new OperationId(Files.readString(mark).strip()));
+        } catch (IllegalArgumentException damaged) {
+            return Optional.empty();
+        }
+    }
+}

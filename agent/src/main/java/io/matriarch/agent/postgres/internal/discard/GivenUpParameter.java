@@ -1,0 +1,40 @@
+package io.matriarch.agent.postgres.internal.discard;
+
+import io.matriarch.agent.postgres.Fitness;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.discard.GivenUp;
+import java.util.Optional;
+
+/**
+ * The parameter in which a server tells standby clusters which WAL was given up. They need no connection for it besides that of replication. Its
+ * value is the server's timeline, then {@link GivenUp#text}.
+ */
+public final class GivenUpParameter {
+
+    public static final String NAME = "matriarch.given_up";
+
+    /** The value from a server's first start until its agent knows the decisions. */
+    public static final String PENDING = "pending";
+
+    private GivenUpParameter() {}
+
+    public static String value(Timeline timeline, GivenUp givenUp) {
+        return timeline + " " + givenUp.text();
+    }
+
+    /**
+     * What {@code server} has published for the timeline that it is on.
+     *
+     * @param value empty where the server lacks the parameter: Matriarch does not run it, and it may give up whatever it has sent
+     */
+    public static Optional<GivenUp> read(String value, Fitness.Past server) {
+        if (value.isEmpty()) {
+            return Optional.of(GivenUp.everything(server.system()));
+        }
+        var prefix = server.history().current() + " ";
+        return value.startsWith(prefix)
+                ? GivenUp.parse(value.substring(prefix.length()))
+                        .filter(givenUp -> givenUp.system().equals(server.system()))
+                : Optional.empty();
+    }
+}

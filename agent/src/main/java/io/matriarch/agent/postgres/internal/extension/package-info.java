@@ -1,0 +1,5 @@
+/** Finds and installs the packages of extensions. Open {@link ExtensionSupply} first. */
+@NullMarked
+package io.matriarch.agent.postgres.internal.extension;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,134 @@
+package io.matriarch.agent.postgres.internal.job;
+
+import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.runtime.Deadline;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps revoked on a branch what production has revoked. While production's state is not known, no user logs in. */
+final class BranchAccess implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BranchAccess.class);
+
+    private static final Duration ANSWER = Duration.ofSeconds(10);
+
+    /** Long enough for a restart of the member. */
+    private static final Duration UNKNOWN_FOR = Duration.ofSeconds(10);
+
+    private static final Duration BETWEEN_COMPARISONS = Duration.ofSeconds(10);
+
+    /** Comparing privileges takes at most a tenth of the time. */
+    private static final int REST_FACTOR = 10;
+
+    static final String MAINTENANCE = "template1";
+
+    private final JobRun run;
+    private final BranchSource production;
+    private Deadline trustedUntil;
+    private Deadline nextComparison;
+    private boolean locked;
+
+    BranchAccess(JobRun run) {
+        this.run = run;
+        production = new BranchSource(run);
+        trustedUntil = run.host().waiting().deadline(UNKNOWN_FOR);
+        nextComparison = run.host().waiting().deadline(Duration.ZERO);
+    }
+
+    /** Before the branch opens, there is no earlier state to go by. */
+    void distrust() {
+        trustedUntil = run.host().waiting().deadline(Duration.ZERO);
+        nextComparison = trustedUntil;
+    }
+
+    /**
+     * @param control a session on the branch
+     * @param sessions opens another in a database of the branch
+     * @throws IOException if the branch could not be changed; it must not stay open then
+     */
+    void enforce(Sql control, Function<String, Sql> sessions) throws IOException {
+        try {
+            var roles = production.roles();
+            if (!locked) {
+                followRoles(control, roles);
+            }
+            if (locked || nextComparison.hasPassed()) {
+                followPrivileges(control, sessions);
+            }
+            if (locked) {
+                followRoles(control, production.roles());
+                LOG.info("branch {} accepts logins again", run.directory().id());
+            }
+            locked = false;
+            trustedUntil = run.host().waiting().deadline(UNKNOWN_FOR);
+        } catch (BranchSource.Unknown unknown) {
+            if (trustedUntil.hasPassed()) {
+                execute(control, BranchRoles.lock(roles(control)));
+                if (!locked) {
+                    LOG.warn(
+                            "branch {} refuses logins until production's roles are known: {}",
+                            run.directory().id(),
+                            unknown.getMessage());
+                }
+                locked = true;
+            }
+        }
+    }
+
+    private static void followRoles(Sql control, BranchRoles.Catalog allowed) throws IOException {
+        execute(control, BranchRoles.plan(roles(control), allowed));
+    }
+
+    private void followPrivileges(Sql control, Function<String, Sql> sessions) throws IOException {
+        var before = run.elapsed();
+        try (var from = production.connect();
+                var to = sessions.apply(MAINTENANCE)) {
+            BranchPrivileges.SHARED.follow(from, to);
+        }
+        var limits = production.databases();
+        var open = control.values(ANSWER, "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2");
+        var own = answered(control.ask(ANSWER, BranchSource::databases));
+        for (var database : open) {
+            var limit = limits.get(database);
+            if (limit != null && !limit.equals(own.get(database))) {
+                control.values(
+                        ANSWER, "ALTER DATABASE %s CONNECTION LIMIT %d".formatted(Quoting.identifier(database), limit));
+            }
+            var inProduction = limit == null || limit == 0 ? Optional.<Sql>empty() : production.connect(database);
+            if (inProduction.isPresent()) {
+                try (var from = inProduction.get();
+                        var to = sessions.apply(database)) {
+                    BranchPrivileges.IN_DATABASE.follow(from, to);
+                }
+            }
+        }
+        var rest = run.elapsed().minus(before).multipliedBy(REST_FACTOR);
+        nextComparison = run.host().waiting().deadline(Collections.max(List.of(BETWEEN_COMPARISONS, rest)));
+    }
+
+    private static BranchRoles.Catalog roles(Sql branch) throws IOException {
+        return answered(branch.ask(ANSWER, connection -> BranchRoles.read(connection, true)));
+    }
+
+    private static <T> T answered(Sql.Answer<T> answer) throws IOException {
+        return answer.toOptional().orElseThrow(() -> new IOException(answer.problem()));
+    }
+
+    private static void execute(Sql branch, List<String> statements) throws IOException {
+        for (var statement : statements) {
+            branch.values(ANSWER, statement);
+        }
+    }
+
+    @Override
+    public void close() {
+        production.close();
+    }
+}

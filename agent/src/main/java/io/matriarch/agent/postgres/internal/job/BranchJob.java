@@ -1,0 +1,198 @@
+package io.matriarch.agent.postgres.internal.job;
+
+import io.matriarch.agent.postgres.AgentSession;
+import io.matriarch.agent.postgres.internal.backup.BackupRecovery;
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.Delay;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.server.SuperuserSession;
+import io.matriarch.json.ProtocolJson;
+import io.matriarch.protocol.internal.job.JobResult;
+import io.matriarch.protocol.internal.job.SideJob;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Restores a copy, opens it to the cluster's users, and keeps it running until it is dropped or expires. */
+record BranchJob(JobRun run) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BranchJob.class);
+
+    /** Below the cluster's clients, but an operator is waiting for it. */
+    private static final int NICENESS = 10;
+
+    private static final int FIRST_PORT = 15_432;
+    private static final int PORTS = 100;
+    private static final Duration ANSWER = Duration.ofSeconds(30);
+    private static final Duration POLL = Duration.ofSeconds(2);
+    private static final Duration AFTER_FAILED_START = Duration.ofSeconds(30);
+
+    /** The orchestrator ends a branch at its TTL; the agent only if there is none. */
+    private static final Duration GRACE = Duration.ofMinutes(1);
+
+    /** The content of {@link JobDirectory#branchFile}. */
+    record Open(JobResult result, long expiresAtMillis) {}
+
+    void perform(SideJob.Branch branch) throws IOException {
+        freePort(branch);
+        var repositories = run.host().sources().repositories();
+        var cluster = run.settings().instance().cluster();
+        var copy = new CopyRestore(run, NICENESS);
+        if (branch.restoration().isPresent()) {
+            copy.to(repositories.all(cluster), branch.restoration().get());
+        } else {
+            copy.toPresent(repositories.declared(cluster), false);
+        }
+        run.begin("opening");
+        var server = new CopyServer(run, NICENESS);
+        try (var access = new BranchAccess(run)) {
+            restrict(server, access);
+            var port = freePort(branch);
+            publish(server, port);
+            var open = new Open(
+                    run.opened(port),
+                    run.host().clock().instant().plus(branch.ttl()).plus(GRACE).toEpochMilli());
+            run.host().files().write(run.directory().branchFile(), ProtocolJson.write(open));
+            keep(server, access, open);
+        }
+    }
+
+    void resume() throws IOException {
+        try (var access = new BranchAccess(run)) {
+            keep(
+                    new CopyServer(run, NICENESS),
+                    access,
+                    ProtocolJson.read(Files.readString(run.directory().branchFile()), Open.class));
+        }
+    }
+
+    /** Applies production's revocations while nobody else can connect. */
+    private void restrict(CopyServer server, BranchAccess access) throws IOException {
+        server.startPrivate();
+        try (var sql = server.connect(BranchAccess.MAINTENANCE, sessionOptions())) {
+            // With its slot's name, DROP SUBSCRIPTION here would drop the slot that the cluster reads.
+            sql.values(ANSWER, "UPDATE pg_subscription SET subenabled = false, subslotname = NULL");
+            access.distrust();
+            access.enforce(sql, database -> server.connect(database, sessionOptions()));
+        }
+        server.stop();
+    }
+
+    private void publish(CopyServer server, int port) throws IOException {
+        server.configure(access(port));
+        server.start();
+    }
+
+    /** Verifiers stay out of the log and of {@code pg_stat_statements}. */
+    private String sessionOptions() {
+        return SuperuserSession.CATALOG_ONLY
+                + AgentSession.ofVersionIn(run.directory().data())
+                + " -c log_min_error_statement=panic -c pg_stat_statements.track=none";
+    }
+
+    /** A branch that cannot be made to follow production is stopped, and opened again only after it has been. */
+    private void keep(CopyServer server, BranchAccess access, Open open) throws IOException {
+        int port = open.result().port().orElseThrow();
+        run.report("open", open.result());
+        var rules = "";
+        var mustStop = false;
+        try (var control = server.connect(port, Sql.MAINTENANCE.value(), sessionOptions())) {
+            while (!Thread.currentThread().isInterrupted() && run.host().clock().millis() < open.expiresAtMillis()) {
+                BackupRecovery.requireReserve(
+                        run.directory().root(), run.directory().reserveBytes());
+                var pause = POLL;
+                var reopens = mustStop || !server.isRunning();
+                try {
+                    if (reopens) {
+                        control.hangUp();
+                        server.stop();
+                        restrict(server, access);
+                        publish(server, port);
+                    }
+                    access.enforce(control, database -> server.connect(port, database, sessionOptions()));
+                    rules = reloaded(control, rules);
+                    mustStop = false;
+                } catch (IOException e) {
+                    if (Thread.currentThread().isInterrupted()) {
+                        return;
+                    }
+                    LOG.warn("branch {}: {}", run.directory().id(), e.getMessage());
+                    if (reopens) {
+                        server.stop();
+                    }
+                    mustStop = true;
+                    pause = reopens ? AFTER_FAILED_START : Duration.ZERO;
+                }
+                Delay.sleep(run.host().waiting(), pause);
+            }
+        }
+    }
+
+    /** Has the branch read the member's access rules again if they differ from {@code loaded}, and returns them. */
+    private String reloaded(Sql branch, String loaded) throws IOException {
+        var live = run.host().home().data();
+        var rules = new StringBuilder();
+        for (var name : List.of("pg_hba.conf", "pg_ident.conf")) {
+            try {
+                rules.append(Files.readString(live.resolve(name), StandardCharsets.ISO_8859_1));
+            } catch (NoSuchFileException beingReplaced) {
+                return loaded;
+            }
+        }
+        if (!loaded.contentEquals(rules)) {
+            branch.values(ANSWER, "SELECT pg_reload_conf()");
+        }
+        return rules.toString();
+    }
+
+    private int freePort(SideJob.Branch branch) throws IOException {
+        int first = branch.port().orElse(FIRST_PORT);
+        var address = run.settings().address();
+        return IntStream.range(first, first + (branch.port().isPresent() ? 1 : PORTS))
+                .filter(port -> {
+                    try (var _ = new ServerSocket(port, 1, InetAddress.ofLiteral(address.value()))) {
+                        return true;
+                    } catch (IOException inUse) {
+                        return false;
+                    }
+                })
+                .findFirst()
+                .orElseThrow(() -> new IOException(
+                        "port %d is in use on %s; choose another with --port".formatted(first, address)));
+    }
+
+    /** The access rules and the certificate of this host's member. */
+    private List<String> access(int port) throws IOException {
+        var host = run.host();
+        var live = host.home().data();
+        var settings = new ArrayList<>(List.of(
+                "listen_addresses=" + run.settings().address().value(),
+                "port=" + port,
+                "autovacuum=on",
+                "unix_socket_directories="
+                        + host.files().socketDirectory(host.home().sockets(), port),
+                "hba_file=" + live.resolve("pg_hba.conf"),
+                "ident_file=" + live.resolve("pg_ident.conf")));
+        for (var name : List.of("postgresql.conf", "postgresql.auto.conf")) {
+            if (Files.exists(live.resolve(name))) {
+                Configuration.valuesIn(Files.readString(live.resolve(name))).forEach((setting, value) -> {
+                    if (setting.matches(
+                            "ssl(_(cert_file|key_file|ca_file|crl_file|crl_dir|passphrase_command|min_protocol_version))?")) {
+                        settings.add(setting + "="
+                                + (setting.matches(".*_(file|dir)") && !value.isEmpty() ? live.resolve(value) : value));
+                    }
+                });
+            }
+        }
+        return settings;
+    }
+}

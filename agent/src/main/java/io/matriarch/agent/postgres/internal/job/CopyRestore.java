@@ -1,0 +1,118 @@
+package io.matriarch.agent.postgres.internal.job;
+
+import io.matriarch.agent.postgres.internal.backup.BackrestRepository;
+import io.matriarch.agent.postgres.internal.backup.BackupRecovery;
+import io.matriarch.agent.postgres.internal.backup.RestoreSources;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.Tablespaces;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.job.JobResult;
+import io.matriarch.protocol.internal.job.Preparation;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Restores the copy of a drill or a branch into the job's directory, tablespaces and WAL included. */
+record CopyRestore(JobRun run, int niceness) {
+
+    /** To a restore point that the primary creates now. Reaching it proves all WAL since the backup. */
+    void toPresent(List<BackrestRepository> among, boolean oldest) throws IOException {
+        var troubles = among.stream()
+                .flatMap(repository -> repository.info().trouble().stream())
+                .toList();
+        if (troubles.size() == among.size()) {
+            throw new IOException("cannot read the repository: " + String.join("; ", troubles));
+        }
+        var point = run.awaitPrimary().restorePoint().orElseThrow();
+        var timeline = Optional.of(point.timeline());
+        var sources = sources(
+                among,
+                new Restoration(
+                        new RecoveryTarget.Position(new Lsn(point.lsn().value() - 1)),
+                        Optional.empty(),
+                        timeline,
+                        false));
+        var target = new Restoration(
+                new RecoveryTarget.RestorePoint(
+                        Preparation.nameOf(run.directory().id())),
+                Optional.empty(),
+                timeline,
+                false);
+        var source = oldest ? oldestWithAllTablespaces(sources) : sources.getFirst();
+        try {
+            restore(source, target);
+        } catch (IOException e) {
+            // No manifest shows a tablespace that was created and dropped again.
+            if (source.equals(sources.getFirst())
+                    || !ServerFiles.describe(e).contains(BackupRecovery.LATER_TABLESPACE)) {
+                throw e;
+            }
+            run.directory().delete();
+            run.host().files().directory(run.directory().root());
+            restore(sources.getFirst(), target);
+        }
+    }
+
+    void to(List<BackrestRepository> among, Restoration restoration) throws IOException {
+        restore(sources(among, restoration).getFirst(), restoration);
+    }
+
+    private List<RestoreSources.Source> sources(List<BackrestRepository> among, Restoration restoration)
+            throws IOException {
+        run.begin("listing");
+        return run.host().sources().leadingTo(run.settings().instance(), among, restoration);
+    }
+
+    private RestoreSources.Source oldestWithAllTablespaces(List<RestoreSources.Source> newestFirst) throws IOException {
+        var inUse = Tablespaces.links(run.host().home().data()).keySet().stream()
+                .map(link -> link.getFileName().toString())
+                .toList();
+        for (var source : newestFirst.reversed()) {
+            if (source.repository()
+                    .tablespacesOf(source.plan().backup().label())
+                    .keySet()
+                    .containsAll(inUse)) {
+                return source;
+            }
+        }
+        return newestFirst.getFirst();
+    }
+
+    private void restore(RestoreSources.Source source, Restoration restoration) throws IOException {
+        var directory = run.directory();
+        var backup = source.plan().backup();
+        var recovery = new BackupRecovery(
+                run.host().home(),
+                run.host().files(),
+                directory.commands(niceness),
+                source,
+                restoration,
+                directory.data(),
+                directory.reserveBytes());
+        recovery.requireSpace();
+        var tablespaces = source.repository().tablespacesOf(backup.label());
+        tablespaces.replaceAll((oid, _) -> directory.root().resolve("tablespace-" + oid));
+        try {
+            run.begin("restoring");
+            var began = run.elapsed();
+            recovery.copy(tablespaces, directory.root().resolve("pgbackrest"), run::progress);
+            run.begin("replaying");
+            var copied = run.elapsed();
+            var end = recovery.recover(new Timeline(1), true, run.settings().postgresPassword(), run::progress);
+            run.restored(new JobResult.Restored(
+                    backup.label(),
+                    backup.bytes(),
+                    end.bytesAheadOf(backup.from()),
+                    copied.minus(began),
+                    run.elapsed().minus(copied)));
+        } catch (IOException e) {
+            throw new IOException(
+                    "backup %s in %s: %s"
+                            .formatted(backup.label(), source.repository().name(), ServerFiles.describe(e)),
+                    e);
+        }
+    }
+}

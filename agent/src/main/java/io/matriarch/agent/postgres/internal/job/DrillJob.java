@@ -1,0 +1,93 @@
+package io.matriarch.agent.postgres.internal.job;
+
+import io.matriarch.agent.postgres.internal.backup.BackupRecovery;
+import io.matriarch.agent.postgres.internal.server.Periodic;
+import io.matriarch.agent.postgres.internal.server.Programs;
+import io.matriarch.protocol.internal.job.JobResult;
+import io.matriarch.protocol.internal.job.SideJob;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Restores from one repository to the present, and checks the copy. */
+record DrillJob(JobRun run, SideJob.Drill drill) {
+
+    private static final Duration ASSERTION_TIMEOUT = Duration.ofHours(1);
+
+    void perform() throws IOException {
+        var directory = run.directory();
+        var repository = run
+                .host()
+                .sources()
+                .repositories()
+                .declared(run.settings().instance().cluster())
+                .stream()
+                .skip(drill.repository() - 1L)
+                .findFirst()
+                .orElseThrow(() -> new IOException("this host has no repository " + drill.repository()));
+        new CopyRestore(run, Amcheck.NICENESS).toPresent(List.of(repository), drill.oldest());
+        var server = new CopyServer(run, Amcheck.NICENESS);
+        verifyChecksums(server.programs());
+        server.startPrivate();
+        Periodic.during(
+                () -> {
+                    new Amcheck(
+                                    run,
+                                    server.programs(),
+                                    Objects.requireNonNull(directory.socket().getParent()),
+                                    JobDirectory.PORT,
+                                    false)
+                            .check("--install-missing", "--parent-check");
+                    for (var number = 1; number <= drill.assertions().size(); number++) {
+                        run.begin("assertions");
+                        test(server, number);
+                    }
+                },
+                () -> BackupRecovery.requireReserve(directory.root(), directory.reserveBytes()));
+    }
+
+    private void verifyChecksums(Programs programs) throws IOException {
+        run.begin("checksums");
+        var words = List.of(
+                programs.of("pg_checksums").toString(),
+                "--check",
+                "--progress",
+                "--pgdata=" + run.directory().data());
+        var exited = Amcheck.exitOf(run.directory()
+                .commands(Amcheck.NICENESS)
+                .run(words, Map.of(), Amcheck.LONGEST, line -> {
+                    Amcheck.shareIn(line).ifPresent(run::progress);
+                    // Half of the findings are left for pg_amcheck, which names the relations.
+                    if (line.contains("checksum verification failed")
+                            && run.findings().size() < JobResult.MOST_FINDINGS / 2) {
+                        run.found(line.replace("pg_checksums: error: ", "")
+                                .replace(run.directory().data() + "/", ""));
+                    }
+                }));
+        if (!exited.succeeded()
+                && run.findings().isEmpty()
+                && !exited.errors().contains("data checksums are not enabled")) {
+            throw new IOException(Amcheck.errorOf(exited));
+        }
+    }
+
+    private void test(CopyServer server, int number) {
+        var assertion = drill.assertions().get(number - 1);
+        var name = "assertion %d in database %s"
+                .formatted(number, assertion.database().value());
+        try (var sql = server.connect(
+                assertion.database().value(),
+                " -c default_transaction_read_only=on -c statement_timeout=" + ASSERTION_TIMEOUT.toMillis())) {
+            // As a scalar subquery it cannot return more than one value.
+            var query =
+                    "SELECT (\n%s\n) IS TRUE".formatted(assertion.sql().strip().replaceFirst(";$", ""));
+            if (!sql.values(ASSERTION_TIMEOUT.plusMinutes(1), query).equals(List.of("t"))) {
+                run.found("%s is not true: %s".formatted(name, assertion.sql()));
+            }
+        } catch (IOException e) {
+            run.found("%s failed: %s".formatted(name, e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.matriarch.agent.postgres.internal.job;
+
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.internal.IntegrityWork;
+import io.matriarch.agent.postgres.internal.backup.ArchiveWatch;
+import io.matriarch.agent.postgres.internal.backup.Archiver;
+import io.matriarch.agent.postgres.internal.backup.BackupExpiry;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.protocol.internal.IntegrityReport;
+import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.job.JobOrders;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@link IntegrityWork} on this host. One thread watches the checksum counters and collects what the others have found. */
+public final class LocalIntegrity implements IntegrityWork {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalIntegrity.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(3);
+    private static final Duration ARCHIVING = Duration.ofSeconds(15);
+    private static final Duration LISTING = Duration.ofSeconds(30);
+
+    /** Keeps a catalog within the size of a message. */
+    private static final int MOST_BACKUPS = 400;
+
+    private static final String LAST_FAILURE = """
+        SELECT (extract(epoch FROM checksum_last_failure) * 1000)::bigint || ' ' || coalesce('database ' || datname, 'a shared catalog')
+        FROM pg_stat_database WHERE checksum_failures > 0 ORDER BY checksum_last_failure DESC LIMIT 1""";
+
+    private final JobHost host;
+    private final ArchiveWatch watch;
+    private final BackupExpiry expiry;
+    private final JobRunner jobs;
+    private final JobPreparations preparations;
+    private final Semaphore changed = new Semaphore(0);
+    private final AtomicReference<Optional<JobOrders>> orders = new AtomicReference<>(Optional.empty());
+    private volatile boolean stopped;
+
+    public LocalIntegrity(JobHost host, ArchiveWatch watch, BackupExpiry expiry) {
+        this.host = host;
+        this.watch = watch;
+        this.expiry = expiry;
+        jobs = new JobRunner(host, changed::release);
+        preparations = new JobPreparations(host, expiry, changed::release);
+    }
+
+    @Override
+    public void start(
+            Supplier<ServerSettings> settings, BooleanSupplier serverAnswers, Consumer<IntegrityReport> listener) {
+        jobs.resume(settings);
+        var first = report(settings.get());
+        listener.accept(first);
+        Thread.ofVirtual().name("integrity").start(() -> {
+            try (var sql = new Sql(
+                    () -> Sql.Target.superuser(host.home(), settings.get()),
+                    host.waiting().ticker())) {
+                var due = host.waiting().deadline(INTERVAL);
+                for (var told = first; !stopped; ) {
+                    if (changed.tryAcquire(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                        changed.drainPermits();
+                    }
+                    orders.getAndSet(Optional.empty()).ifPresent(next -> follow(next, settings));
+                    if (due.hasPassed() && serverAnswers.getAsBoolean()) {
+                        due = host.waiting().deadline(INTERVAL);
+                        readCounters(sql);
+                    }
+                    var report = report(settings.get());
+                    if (!report.equals(told)) {
+                        listener.accept(report);
+                        told = report;
+                    }
+                }
+            } catch (InterruptedException ended) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    private IntegrityReport report(ServerSettings settings) {
+        return new IntegrityReport(
+                host.damage().read(),
+                settings.cluster().around().backups().flatMap(_ -> watch.health()),
+                jobs.statuses(),
+                preparations.done());
+    }
+
+    private void follow(JobOrders next, Supplier<ServerSettings> settings) {
+        expiry.hold(next.holdsExpiry());
+        next.damagedBackups().forEach(host.damage()::note);
+        preparations.follow(next.prepare(), settings.get());
+        jobs.follow(next, settings);
+    }
+
+    /** The first query after a restart of the server only finds the connection closed. */
+    private void readCounters(Sql sql) {
+        for (var attempt = 0; attempt < 2; attempt++) {
+            try {
+                for (var failure : sql.values(INTERVAL, LAST_FAILURE)) {
+                    var parts = failure.split(" ", 2);
+                    host.damage()
+                            .note(Instant.ofEpochMilli(Long.parseLong(parts[0])), "checksum failure in " + parts[1]);
+                }
+                return;
+            } catch (IOException e) {
+                LOG.debug("cannot read pg_stat_database: {}", e.getMessage());
+            }
+        }
+    }
+
+    @Override
+    public void order(JobOrders next) {
+        orders.set(Optional.of(next));
+        changed.release();
+    }
+
+    @Override
+    public Catalog catalog(ServerSettings settings, boolean archivesFirst) {
+        if (archivesFirst) {
+            archiveLatest(settings, ARCHIVING);
+        }
+        var repositories = host.sources().repositories();
+        try {
+            return repositories
+                    .read(repositories.all(settings.instance().cluster()), LISTING)
+                    .thinned(MOST_BACKUPS);
+        } catch (IOException e) {
+            return Catalog.unknown(ServerFiles.describe(e));
+        }
+    }
+
+    /** A recent target lies in a segment that is not full yet. Without a primary that archives, there is only what was archived before. */
+    public void archiveLatest(ServerSettings settings, Duration timeout) {
+        try {
+            new Archiver(host.home(), host.waiting())
+                    .archiveRestorePoint(settings, "matriarch-before-restore", timeout);
+        } catch (IOException e) {
+            LOG.info("the latest WAL was not archived before the restore: {}", e.getMessage());
+        }
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+        changed.release();
+    }
+
+    @Override
+    public void dropAll() {
+        jobs.dropAll();
+    }
+}

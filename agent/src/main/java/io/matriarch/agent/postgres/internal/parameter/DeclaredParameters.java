@@ -1,0 +1,225 @@
+package io.matriarch.agent.postgres.internal.parameter;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.Parameters;
+import io.matriarch.agent.postgres.internal.server.Programs;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.upgrade.UpgradeSettings;
+import io.matriarch.protocol.agent.ContentsReport;
+import io.matriarch.protocol.agent.ParameterReport;
+import io.matriarch.protocol.agent.PostgresReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sees to it that no declared parameter keeps a server from starting. What PostgreSQL refuses does not get into its configuration, which
+ * keeps what it had instead; and a start that fails all the same is tried with what the last one was done with.
+ */
+public final class DeclaredParameters {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeclaredParameters.class);
+
+    private final Path directory;
+    private final Home home;
+    private final Path present;
+    private final Path proven;
+    private final ServerFiles files;
+    private final ParameterCheck check;
+    private final Libraries libraries;
+    private final Supplier<Programs.Search> programs;
+    private volatile @Nullable Judged judged;
+    private volatile SortedMap<String, Integer> least = Collections.emptySortedMap();
+    private volatile List<String> held = List.of();
+    private volatile List<String> missing = List.of();
+
+    public DeclaredParameters(
+            Home home,
+            ServerFiles files,
+            ParameterCheck check,
+            Libraries libraries,
+            Supplier<Programs.Search> programs) {
+        this.directory = home.directory();
+        this.home = home;
+        this.present = home.data().resolve("postgresql.conf");
+        this.proven = home.data().resolve("postgresql.conf.proven");
+        this.files = files;
+        this.check = check;
+        this.libraries = libraries;
+        this.programs = programs;
+    }
+
+    /** What was found out about a declaration. */
+    private record Judged(
+            SortedMap<String, String> declared, SortedMap<String, String> refused, SortedMap<String, String> values) {
+
+        /** Refuses these, too, and goes on with what {@code before} says of them. */
+        Judged refusing(SortedMap<String, String> others, SortedMap<String, String> before) {
+            var all = new TreeMap<>(refused);
+            all.putAll(others);
+            var rest = new TreeMap<>(values);
+            others.keySet().forEach(name -> {
+                rest.remove(name);
+                Optional.ofNullable(before.get(name)).ifPresent(value -> rest.put(name, value));
+            });
+            return new Judged(declared, all, rest);
+        }
+    }
+
+    /** Those of {@code settings}, as far as the server takes them. */
+    public Parameters of(ServerSettings settings) throws IOException {
+        var usual = settings.cluster()
+                .inside()
+                .tuning()
+                .map(tuning -> Tuning.of(tuning, Machine.at(directory)))
+                .map(TreeMap::new)
+                .orElseGet(TreeMap::new);
+        usual.putAll(HostDefaults.of(home, settings.cluster().parameters()));
+        usual.putAll(UpgradeSettings.storedIn(home.data()));
+        return new Parameters(
+                settings.cluster().parameterMark(), loadable(judgedFor(settings).values()), usual, least);
+    }
+
+    /** Another major version accepts other parameters, and has its own libraries. */
+    public void forgetVersion() {
+        judged = null;
+        libraries.forgetServer();
+    }
+
+    /** Looked at each time: somebody may have installed what was missing. */
+    private SortedMap<String, String> loadable(SortedMap<String, String> values) {
+        if (!Libraries.areIn(values) || !(programs.get() instanceof Programs.Search.Found(var found))) {
+            missing = List.of();
+            return values;
+        }
+        var loadable = libraries.of(values, found);
+        missing = loadable.missing();
+        return loadable.parameters();
+    }
+
+    private Judged judgedFor(ServerSettings settings) throws IOException {
+        var declared = settings.cluster().parameters();
+        var known = judged;
+        if (known == null || !known.declared().equals(declared)) {
+            known = judge(declared);
+            judged = known;
+        }
+        return known;
+    }
+
+    private Judged judge(SortedMap<String, String> declared) throws IOException {
+        var all = new Judged(declared, new TreeMap<>(), Configuration.takenOver(declared));
+        if (all.values().isEmpty() || !(programs.get() instanceof Programs.Search.Found(var found))) {
+            return all;
+        }
+        var refused = check.refused(all.values(), found);
+        libraries.askServer();
+        var before = valuesIn(present);
+        refused.replaceAll((name, why) -> Optional.ofNullable(before.get(name))
+                .map(value -> "%s; keeping '%s'".formatted(why, value))
+                .orElse(why));
+        refused.forEach((name, why) -> LOG.warn("the declared parameter {} is not applied: {}", name, why));
+        return all.refusing(refused, before);
+    }
+
+    private static SortedMap<String, String> valuesIn(Path configuration) throws IOException {
+        return Files.exists(configuration) ? Configuration.valuesIn(Files.readString(configuration)) : new TreeMap<>();
+    }
+
+    /** Of what a standby needs as much as its primary: what that one has now. */
+    public void primaryHas(SortedMap<String, Integer> values) {
+        least = values;
+    }
+
+    /** What stands in the configuration as the primary has it, and not as declared. */
+    public void holds(List<String> names) {
+        held = names;
+    }
+
+    /** Writes the configuration and starts the server with it. */
+    @FunctionalInterface
+    public interface Attempt {
+        Outcome make() throws IOException;
+    }
+
+    /** A start, and others without what may have kept the ones before from succeeding. */
+    public Outcome start(ServerSettings settings, Attempt attempt) throws IOException {
+        var outcome = attempt.make();
+        var first = outcome;
+        while (outcome instanceof Outcome.Failed(var why) && areToBlame(settings, why)) {
+            outcome = attempt.make();
+        }
+        if (outcome instanceof Outcome.Done) {
+            areProven();
+            return outcome;
+        }
+        judged = null;
+        return first;
+    }
+
+    /** The server has started with what is in its configuration. */
+    private void areProven() {
+        try {
+            files.configure(proven, Files.readString(present));
+        } catch (IOException e) {
+            LOG.warn("cannot save the parameters that PostgreSQL started with: {}", e.getMessage());
+        }
+    }
+
+    /**
+     * Whatever is declared otherwise than at the last start that succeeded is to blame, until something else is declared; of that, what
+     * PostgreSQL names, if it names any.
+     */
+    private boolean areToBlame(ServerSettings settings, String why) throws IOException {
+        var now = judgedFor(settings);
+        var before = valuesIn(proven);
+        var others = new TreeMap<>(loadable(now.values()));
+        others.entrySet().removeIf(entry -> entry.getValue().equals(before.get(entry.getKey())));
+        var reason = ParameterCheck.reasonIn(why);
+        var blamed = new TreeMap<String, String>();
+        ParameterCheck.namedIn(reason, others)
+                .forEach(name -> blamed.put(name, "PostgreSQL does not start with this value: " + reason));
+        var next = now.refusing(blamed, before);
+        judged = next;
+        // Another attempt with the same would end the same.
+        return !next.values().equals(now.values());
+    }
+
+    /** What the server says, with what is known here; {@code version} is the declared major one. */
+    public PostgresReport complete(
+            PostgresReport said, Optional<Integer> version, Optional<ContentsReport> contents, List<String> altered) {
+        var substitute = said.version()
+                .map(full -> full / 10_000)
+                .filter(major -> version.isPresent() && !version.get().equals(major));
+        return said.parameters()
+                .map(parameters -> said.with(new ParameterReport(
+                        parameters.declared(),
+                        parameters.pending(),
+                        held,
+                        refused(),
+                        substitute,
+                        Optional.of(missing).filter(some -> !some.isEmpty()),
+                        contents,
+                        Optional.of(altered).filter(some -> !some.isEmpty()),
+                        parameters.slots(),
+                        parameters.tls())))
+                .orElse(said);
+    }
+
+    private SortedMap<String, String> refused() {
+        var known = judged;
+        return known == null ? Collections.emptySortedMap() : known.refused();
+    }
+}

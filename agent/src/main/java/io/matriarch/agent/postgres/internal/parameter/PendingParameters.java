@@ -1,0 +1,50 @@
+package io.matriarch.agent.postgres.internal.parameter;
+
+import io.matriarch.protocol.agent.ParameterReport;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What of its configuration a running server will have only after a restart. That changes when it reads its configuration, and going
+ * through all parameters costs more than the rest of a look: so they are asked for once each time.
+ */
+public final class PendingParameters {
+
+    private static final String QUERY =
+            "SELECT name, current_setting(name) FROM pg_catalog.pg_settings" + " WHERE pending_restart";
+
+    private volatile @Nullable Known known;
+
+    private record Known(String loadedAt, SortedMap<String, String> pending) {}
+
+    /**
+     * What a server makes of its parameters, as far as it can say.
+     *
+     * @param declared the mark in its configuration
+     * @param loadedAt when this session has read that
+     */
+    public ParameterReport at(Connection connection, @Nullable String declared, String loadedAt) throws SQLException {
+        var last = known;
+        if (last == null || !last.loadedAt().equals(loadedAt)) {
+            last = new Known(loadedAt, pending(connection));
+            known = last;
+        }
+        return new ParameterReport(Optional.ofNullable(declared), last.pending(), List.of(), new TreeMap<>());
+    }
+
+    private static SortedMap<String, String> pending(Connection connection) throws SQLException {
+        var pending = new TreeMap<String, String>();
+        try (var statement = connection.createStatement();
+                var rows = statement.executeQuery(QUERY)) {
+            while (rows.next()) {
+                pending.put(rows.getString(1), rows.getString(2));
+            }
+        }
+        return pending;
+    }
+}

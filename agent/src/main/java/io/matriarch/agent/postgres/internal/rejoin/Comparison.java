@@ -1,0 +1,273 @@
+package io.matriarch.agent.postgres.internal.rejoin;
+
+import io.matriarch.agent.postgres.Fitness;
+import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.TimelineHistory;
+import io.matriarch.agent.postgres.internal.server.MemberSettings;
+import io.matriarch.agent.postgres.internal.server.RecoveryProgress;
+import io.matriarch.agent.postgres.internal.server.ReplicationLogin;
+import io.matriarch.agent.postgres.internal.server.ServerTls;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.wal.DataInspection;
+import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
+import io.matriarch.agent.postgres.internal.wal.LeaderHistory;
+import io.matriarch.agent.postgres.internal.wal.OwnWal;
+import io.matriarch.agent.postgres.internal.wal.Quarantine;
+import io.matriarch.agent.postgres.internal.wal.Timelines;
+import io.matriarch.agent.postgres.internal.wal.WalDifference;
+import io.matriarch.agent.postgres.internal.wal.WalFiles;
+import io.matriarch.agent.postgres.internal.wal.WalPiece;
+import io.matriarch.agent.postgres.internal.wal.WalSurvey;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.runtime.Ticker;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Whether the data here could stream from a leader: its past beside ours, and the WAL itself where both still have it. */
+public final class Comparison {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Comparison.class);
+
+    /** Twice the default {@code wal_decode_buffer_size}. */
+    private static final long READ_AHEAD_BYTES = 1 << 20;
+
+    private final Home home;
+    private final Supplier<ServerSettings> settings;
+    private final ReplicationLogin login;
+    private final DataInspection inspection;
+    private final OwnWal wal;
+    private final Supplier<Optional<PostgresReport>> look;
+    private final RecoveryProgress recovery;
+    private final WalArchive archive;
+    private final HistoryFiles histories;
+    private final Ticker ticker;
+
+    /** @param look what the server here says of itself, while it runs */
+    public Comparison(
+            Home home,
+            Supplier<ServerSettings> settings,
+            ReplicationLogin login,
+            DataInspection inspection,
+            OwnWal wal,
+            Supplier<Optional<PostgresReport>> look,
+            RecoveryProgress recovery,
+            WalArchive archive,
+            HistoryFiles histories,
+            Ticker ticker) {
+        this.home = home;
+        this.settings = settings;
+        this.login = login;
+        this.inspection = inspection;
+        this.wal = wal;
+        this.look = look;
+        this.recovery = recovery;
+        this.archive = archive;
+        this.histories = histories;
+        this.ticker = ticker;
+    }
+
+    /** The way to ask a leader about its past; the caller closes it. */
+    public LeaderHistory historyOf(Upstream leader) {
+        var now = settings.get();
+        return new LeaderHistory(leader, new ServerTls(now, home.secrets()).towards(leader), settings, login, ticker);
+    }
+
+    /**
+     * Whether pg_control of a leader names its timeline; empty when it does not answer. Until it does, pg_rewind makes a standby that does not
+     * start: it looks there for the timeline of the WAL that it needs.
+     */
+    public Optional<Boolean> isTimelineShown(Upstream leader) {
+        try (var history = historyOf(leader)) {
+            return history.showsTimeline().toOptional();
+        }
+    }
+
+    public Fit with(Upstream leader) {
+        try (var history = historyOf(leader)) {
+            var report = look.get();
+            // Before the leader is asked: a streaming standby would otherwise seem to be ahead of it.
+            var ours = report.flatMap(this::ownPast);
+            var theirs = history.past();
+            if (!(theirs instanceof Sql.Answer.Value<Fitness.Past>(var past))) {
+                return new Fit.Unknown(leader.instance() + ": " + theirs.problem());
+            }
+            if (report.isEmpty() && wal.isStopped()) {
+                return whenStopped(leader, past, history);
+            }
+
+            if (ours.isEmpty()) {
+                return whenEndIsUnknown(leader, past, history);
+            }
+            var fit = unlessForked(Fitness.of(ours.get(), past), ours.get(), past, history);
+            if (!(fit instanceof Fit.CanStream)) {
+                return fit;
+            }
+            var replayed = report.flatMap(PostgresReport::replayed);
+            if (replayed.isPresent()
+                    && hasSkippedRecords(replayed.get(), ours.get().end())) {
+                return new Fit.OtherFork(replayed.get(), ours.get().end());
+            }
+            var kept = ifWalIsKept(ours.get().end(), leader, past, history);
+            return kept instanceof Fit.CanStream
+                            && report.filter(PostgresReport::replayIsBlocked).isPresent()
+                            && waitsForUs(leader, history)
+                    ? new Fit.BlocksCommits()
+                    : kept;
+        } catch (IOException e) {
+            return new Fit.Unknown("cannot read the local data directory: " + e.getMessage());
+        }
+    }
+
+    /** Streaming would rewrite that page, and recovery would go on after the records that it has dropped. */
+    private boolean hasSkippedRecords(Lsn replayed, Lsn end) throws IOException {
+        return !replayed.isAtLeast(end)
+                && new WalFiles(home.data())
+                        .read(inspection.control(), replayed, end.min(new Lsn(replayed.value() + READ_AHEAD_BYTES)))
+                        .skipsRecords();
+    }
+
+    /** A standby fetches unreadable WAL again by streaming. Anything else with such WAL is cloned: pg_rewind would miss the changes in it. */
+    private Fit whenStopped(Upstream leader, Fitness.Past theirs, LeaderHistory history) throws IOException {
+        WalSurvey survey;
+        Fitness.Past ours;
+        try {
+            survey = wal.survey();
+            ours = new Fitness.Past(survey.control().system(), wal.history(), survey.end());
+        } catch (IOException e) {
+            LOG.warn("cannot read the timeline history and WAL of the data directory: {}", e.getMessage());
+            return new Fit.Untold();
+        }
+        var fit = unlessForked(Fitness.of(ours, theirs), ours, theirs, history);
+        if (survey.damage().isEmpty()) {
+            return fit instanceof Fit.CanStream
+                    ? ifWalIsKept(wal.gap().orElse(ours.end()), leader, theirs, history)
+                    : fit;
+        }
+        LOG.warn("{}", survey.damage().get());
+        if (fit instanceof Fit.CanStream) {
+            return survey.wasStandby() && !survey.run().skipsRecords()
+                    ? ifWalIsKept(survey.run().end(), leader, theirs, history)
+                    : new Fit.OtherFork(survey.run().end(), ours.end());
+        }
+        return fit instanceof Fit.Diverged(var fork, var end) ? new Fit.OtherFork(fork, end) : fit;
+    }
+
+    private Optional<Fitness.Past> ownPast(PostgresReport report) {
+        try {
+            return wal.past(report);
+        } catch (IOException e) {
+            LOG.warn("cannot read the timeline history and WAL of the data directory: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private boolean waitsForUs(Upstream leader, LeaderHistory history) {
+        return leader.epoch().isPresent()
+                && history.waitsFor(StandbyName.of(settings.get().instance(), leader.epoch()));
+    }
+
+    /** A standby that is not consistent yet may lack WAL for that. Then it is known what it needs, if not what it has. */
+    private Fit whenEndIsUnknown(Upstream leader, Fitness.Past theirs, LeaderHistory history) {
+        try {
+            var gap = wal.gap();
+            var fits = wal.pastToConsistency().filter(ours -> Fitness.of(ours, theirs) instanceof Fit.CanStream);
+            if (gap.isPresent() && fits.isPresent()) {
+                var kept = ifWalIsKept(gap.get(), leader, theirs, history);
+                if (!(kept instanceof Fit.CanStream)) {
+                    return kept;
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot determine which WAL recovery needs: {}", e.getMessage());
+        }
+        return new Fit.Untold(recovery.hasAdvanced());
+    }
+
+    /** Compares the WAL itself, as far as both still have it. */
+    public Fit unlessForked(Fit fit, Fitness.Past ours, Fitness.Past theirs, LeaderHistory leader) throws IOException {
+        var same = Fitness.sameUpTo(fit, ours);
+        var piece = same.isEmpty()
+                ? Optional.<WalPiece>empty()
+                : wal.pieceBefore(same.get(), ours.history().current());
+        if (piece.isEmpty()) {
+            return fit;
+        }
+        var answer = leader.sameStretch(piece.get(), theirs.history().current());
+        if (answer instanceof Sql.Answer.TimedOut || answer instanceof Sql.Answer.Unreachable) {
+            return new Fit.Unknown(answer.problem());
+        }
+        if (!(answer instanceof Sql.Answer.Value<ByteBuffer>(var bytes))
+                || !bytes.hasRemaining()
+                || bytes.equals(piece.get().bytes())) {
+            return fit;
+        }
+        return new WalDifference(home, piece.get(), bytes, inspection.control().segmentBytes())
+                .isFork(leader, theirs.history().current())
+                .map(isFork -> isFork ? Fitness.forked(ours, theirs) : fit)
+                .orElseGet(() -> new Fit.Unknown(
+                        "cannot fetch the WAL segment " + piece.get().file()));
+    }
+
+    /**
+     * Streaming begins with the WAL file in which ours ends. What a leader does not answer is not held against it; but a server outside may
+     * not let us ask, and then it is to be said. When it has that file, and our slot there keeps nothing any more, the slot is made anew.
+     */
+    private Fit ifWalIsKept(Lsn end, Upstream leader, Fitness.Past theirs, LeaderHistory history) throws IOException {
+        var now = settings.get();
+        var slot = now.instance().slotName();
+        var needed = Quarantine.segmentName(
+                        new Timeline(1), end, inspection.control().segmentBytes())
+                .substring(Quarantine.TIMELINE_DIGITS);
+        var answer = history.keptFor(slot, needed);
+        if (!(answer instanceof Sql.Answer.Value<LeaderHistory.Kept>(var kept))) {
+            return MemberSettings.isMember(now, leader)
+                    ? new Fit.CanStream()
+                    : new Fit.Unknown(leader.instance() + ": " + answer.problem());
+        }
+        var there = kept.segment();
+        if (!there && !isArchived(end, theirs.history())) {
+            return new Fit.WalRemoved(leader.instance() + " has removed the WAL after " + end);
+        }
+        if (kept.slotLost() && MemberSettings.isMember(now, leader) && !MemberSettings.isNostream(now)) {
+            reserve(leader, history, slot);
+        }
+        if (!there || MemberSettings.isNostream(now)) {
+            histories.learn(theirs.history());
+        }
+        return there ? new Fit.CanStream() : new Fit.InArchive();
+    }
+
+    private boolean isArchived(Lsn position, TimelineHistory leader) throws IOException {
+        var bytes = inspection.control().segmentBytes();
+        var segment = position.value() / bytes;
+        return archive.mayHave(
+                WalFiles.fileName(Timelines.timelineOfSegment(leader, segment, bytes), segment, bytes), settings.get());
+    }
+
+    /** So that the leader still has the WAL when it is asked for. */
+    public void reserveWal(Upstream leader) {
+        var now = settings.get();
+        if (MemberSettings.isMember(now, leader) && !MemberSettings.isNostream(now)) {
+            try (var history = historyOf(leader)) {
+                reserve(leader, history, now.instance().slotName());
+            }
+        }
+    }
+
+    private static void reserve(Upstream leader, LeaderHistory history, String slot) {
+        var answer = history.reserve(slot);
+        if (!(answer instanceof Sql.Answer.Value<Boolean>)) {
+            LOG.warn("cannot create a replication slot on {}: {}", leader.instance(), answer.problem());
+        }
+    }
+}

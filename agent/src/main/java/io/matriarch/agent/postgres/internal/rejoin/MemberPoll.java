@@ -1,0 +1,48 @@
+package io.matriarch.agent.postgres.internal.rejoin;
+
+import io.matriarch.agent.postgres.Fitness;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.runtime.Deadline;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** Asks several servers for their history at once, and hands out the answers as they come: a lost host delays none of the others. */
+public final class MemberPoll {
+
+    public record Answer(Upstream member, Fitness.Past past) {}
+
+    private final BlockingQueue<Optional<Answer>> answers;
+    private final Deadline deadline;
+    private int open;
+
+    public MemberPoll(List<Upstream> members, Comparison comparison, Deadline deadline) {
+        var queue = new LinkedBlockingQueue<Optional<Answer>>();
+        this.answers = queue;
+        this.deadline = deadline;
+        this.open = members.size();
+        members.forEach(member -> Thread.startVirtualThread(() -> {
+            try (var history = comparison.historyOf(member)) {
+                queue.add(history.past().toOptional().map(past -> new Answer(member, past)));
+            }
+        }));
+    }
+
+    /** Empty once all have answered or failed, or the deadline has passed. */
+    public Optional<Answer> next() {
+        try {
+            while (open > 0) {
+                var answer = answers.poll(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
+                open = answer == null ? 0 : open - 1;
+                if (answer != null && answer.isPresent()) {
+                    return answer;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,535 @@
+package io.matriarch.agent.postgres.internal.server;
+
+import io.matriarch.agent.postgres.Certificate;
+import io.matriarch.agent.postgres.PostgresServer.CatchUp;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.FixedParameters;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.Units;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The server's postgresql.conf as a function of its settings. Written anew before every start, because a clone and a rewind
+ * bring the leader's along.
+ *
+ * @param sockets directory of the unix socket
+ * @param passwordFile libpq's password file for the replication role
+ * @param waitsFor synchronous_standby_names
+ * @param parameters those that somebody declared, as far as the server takes them
+ * @param archiveCommand by which WAL is archived; empty where the cluster has no backups
+ * @param delay by how much a standby applies later what is committed; empty where it does so at once
+ * @param certificate with which clients can encrypt, once there is one
+ * @param restoreCommand by which WAL is fetched from the archive; empty where the cluster has no backups
+ * @param inherited the parameters that an adopted server had; they take the place of ours, except where failover depends on ours
+ */
+public record Configuration(
+        ServerSettings settings,
+        Parameters parameters,
+        Path sockets,
+        Path passwordFile,
+        String waitsFor,
+        Optional<String> archiveCommand,
+        Optional<Duration> delay,
+        Optional<Certificate.Pair> certificate,
+        Optional<String> restoreCommand,
+        Optional<SortedMap<String, String>> inherited) {
+
+    /** Of a cluster that Matriarch has built. */
+    Configuration(
+            ServerSettings settings,
+            Parameters parameters,
+            Path sockets,
+            Path passwordFile,
+            String waitsFor,
+            Optional<String> archiveCommand,
+            Optional<Duration> delay,
+            Optional<Certificate.Pair> certificate,
+            Optional<String> restoreCommand) {
+        this(
+                settings,
+                parameters,
+                sockets,
+                passwordFile,
+                waitsFor,
+                archiveCommand,
+                delay,
+                certificate,
+                restoreCommand,
+                Optional.empty());
+    }
+
+    /** One that fetches nothing from an archive. */
+    public Configuration(
+            ServerSettings settings,
+            Parameters parameters,
+            Path sockets,
+            Path passwordFile,
+            String waitsFor,
+            Optional<String> archiveCommand,
+            Optional<Duration> delay,
+            Optional<Certificate.Pair> certificate) {
+        this(
+                settings,
+                parameters,
+                sockets,
+                passwordFile,
+                waitsFor,
+                archiveCommand,
+                delay,
+                certificate,
+                Optional.empty());
+    }
+
+    /** No commit waits for a standby. */
+    public static final String NOBODY = "";
+
+    /**
+     * Every commit waits, for nobody has this name: what a standby is told, so that one that is promoted acknowledges nothing before it
+     * has heard by whom to count. PostgreSQL's checkpointer has to know, and is given the time in which it is a standby.
+     */
+    public static final String FOR_EVER = "ANY 1 (\"nobody\")";
+
+    /** The names of these standbys in this epoch. */
+    public static String waitingFor(Epoch epoch, StandbySet standbys) {
+        return standbys.isEmpty()
+                ? NOBODY
+                : standbys.standbys().stream()
+                        .map(id -> '"' + StandbyName.of(id, Optional.of(epoch)) + '"')
+                        .collect(Collectors.joining(", ", "ANY " + standbys.acknowledgements() + " (", ")"));
+    }
+
+    /** The role of the agent. */
+    public static final String SUPERUSER = "postgres";
+
+    private static final String DELAY = "recovery_min_apply_delay";
+
+    /** A parameter of our own: the server tells by it which declaration it has read. */
+    static final String MARK = "matriarch.parameters";
+
+    private static final Pattern LINE = Pattern.compile("([a-z0-9_$.]+) = ('.*')", Pattern.DOTALL);
+
+    private static final String UPSTREAM_MARK = "# standby of ";
+    private static final String AS_PRIMARY = " primary";
+    private static final String WAITS_FOR = "synchronous_standby_names = ";
+    /** Of synchronous_commit, by which an acknowledged write is on the disk of a standby. */
+    private static final List<String> DURABLE = List.of("on", "remote_apply", "true", "yes", "1");
+
+    private static final String DURABLE_MARK = "# synchronous_commit cannot be lowered.";
+
+    private static final int LEAST_SLOTS = 16;
+
+    /** Of our defaults, those that an adopted server gets unless it has set them: they shorten a failover, and clients notice none. */
+    private static final List<String> FOR_FAILOVER =
+            List.of("wal_receiver_status_interval", "wal_retrieve_retry_interval");
+
+    /** Declared parameters that are not taken over, because they are fixed or no names of settings. */
+    public List<String> ignoredParameters() {
+        return settings.cluster().parameters().keySet().stream()
+                .filter(name -> FixedParameters.contains(name) || !isSettingName(name))
+                .toList();
+    }
+
+    /** Those that are, by name as PostgreSQL compares it. */
+    public static SortedMap<String, String> takenOver(SortedMap<String, String> declared) {
+        var taken = new TreeMap<String, String>();
+        declared.forEach((name, value) -> {
+            if (!FixedParameters.contains(name) && isSettingName(name)) {
+                taken.put(name.toLowerCase(Locale.ROOT), value);
+            }
+        });
+        return taken;
+    }
+
+    private static boolean isSettingName(String name) {
+        return name.matches("[A-Za-z_][A-Za-z0-9_$]*(\\.[A-Za-z_][A-Za-z0-9_$]*)*");
+    }
+
+    /** What a server is started as. */
+    public sealed interface StartAs {
+        /** A primary that was one. */
+        record Primary() implements StartAs {}
+
+        /** The target of pg_rewind. Its crash recovery removes no WAL, and pg_rewind may fetch WAL from the archive. */
+        record RewindTarget() implements StartAs {}
+
+        /** A primary on a new timeline that was a standby: it replays all the WAL it has, then forks off. */
+        record PromotedAtStart() implements StartAs {}
+
+        /**
+         * @param hurries whether clients may be waiting for it to stream. The first WAL file of the next leader's timeline is not filled with zeros
+         *     then, which takes a disk tens of milliseconds. Only for that moment: where room was not taken beforehand, a full disk ends the server
+         */
+        record Standby(Upstream upstream, boolean hurries) implements StartAs {
+            public Standby(Upstream upstream) {
+                this(upstream, false);
+            }
+        }
+
+        /** A standby that streams from nobody, because it is about to be promoted. */
+        record StandbyOfNobody() implements StartAs {}
+    }
+
+    /** From whom a server streams, by the postgresql.conf that was rendered for it. */
+    public static Optional<Upstream> upstreamIn(String rendered) {
+        return rendered.lines()
+                .filter(line -> line.startsWith(UPSTREAM_MARK))
+                .map(line -> line.substring(UPSTREAM_MARK.length()))
+                .flatMap(mark -> mark.endsWith(AS_PRIMARY)
+                        ? upstream(mark.substring(0, mark.length() - AS_PRIMARY.length()))
+                                .map(Upstream::asPrimary)
+                        : upstream(mark))
+                .findFirst();
+    }
+
+    /** The line that {@link #upstreamIn} reads. */
+    public static String mark(Upstream upstream) {
+        return UPSTREAM_MARK + upstream.instance() + " " + upstream.address() + " " + upstream.port()
+                + upstream.epoch().map(epoch -> " " + epoch).orElse("")
+                + (upstream.onlyAsPrimary() ? AS_PRIMARY : "");
+    }
+
+    private static Stream<Upstream> upstream(String mark) {
+        var words = mark.split(" ", -1);
+        return words.length == 3 || words.length == 4
+                ? Stream.of(new Upstream(
+                        words[0],
+                        new NodeAddress(words[1]),
+                        Integer.parseInt(words[2]),
+                        words.length == 4 ? Optional.of(new Epoch(Long.parseLong(words[3]))) : Optional.empty()))
+                : Stream.empty();
+    }
+
+    /** For whom commits wait, by the postgresql.conf that was rendered for it. */
+    public static String waitsForIn(String rendered) {
+        return rendered.lines()
+                .filter(line -> line.startsWith(WAITS_FOR))
+                .map(line -> line.substring(WAITS_FOR.length() + 1, line.length() - 1))
+                .findFirst()
+                .orElse(NOBODY);
+    }
+
+    /** Whether synchronous_commit has to stay on, by the postgresql.conf that was rendered. An earlier release wrote no mark. */
+    public static boolean isDurableIn(String rendered) {
+        return rendered.lines().anyMatch(DURABLE_MARK::equals)
+                || !waitsForIn(rendered).equals(NOBODY);
+    }
+
+    /** Whether a server applies later what is committed, by the postgresql.conf that was rendered for it. */
+    public static boolean isDelayedIn(String rendered) {
+        return valuesIn(rendered).containsKey(DELAY);
+    }
+
+    /** All parameters with their values, by the postgresql.conf that was rendered. */
+    public static SortedMap<String, String> valuesIn(String rendered) {
+        var values = new TreeMap<String, String>();
+        rendered.lines()
+                .map(LINE::matcher)
+                .filter(Matcher::matches)
+                .forEach(line -> values.put(line.group(1), Quoting.settingValue(line.group(2))));
+        return values;
+    }
+
+    /**
+     * Those that a standby has to have as its primary has them, with these values: it does not start with less, and its primary does not
+     * have what is declared yet.
+     */
+    public SortedMap<String, String> held(StartAs role) {
+        var held = new TreeMap<String, String>();
+        least(role).forEach((name, least) -> {
+            var declared = parameters.values().getOrDefault(name, defaults().getOrDefault(name, "0"));
+            if (declared.matches("\\d{1,9}") && Integer.parseInt(declared) < least) {
+                held.put(name, least.toString());
+            }
+        });
+        return held;
+    }
+
+    /** The primary's values that a server needs in this role. */
+    public Map<String, Integer> least(StartAs role) {
+        return role instanceof StartAs.Primary || role instanceof StartAs.RewindTarget ? Map.of() : parameters.least();
+    }
+
+    /** The text of postgresql.conf. */
+    public String render(StartAs role) {
+        var lines = new ArrayList<String>();
+        lines.add("# Written by Matriarch before every start; changes made here are lost.");
+        if (role instanceof StartAs.Standby(var upstream, var _)) {
+            lines.add(mark(upstream));
+        }
+        lines.add("# Declare pg_parameters in the inventory, or use ALTER SYSTEM for what is not decided here.");
+        var values = new TreeMap<String, String>(defaults());
+        values.putAll(parameters.values());
+        values.putAll(held(role));
+        values.putAll(decided());
+        // A rollout waits until the mark is the declared one.
+        values.put(MARK, parameters.mark() + (tls().isChanging(role) ? " pending" : ""));
+        if (role instanceof StartAs.StandbyOfNobody) {
+            // An inherited one would go on fetching the old primary's WAL.
+            values.remove("restore_command");
+        }
+        values.putAll(recovery(role));
+        FailoverSlots.adjust(values, settings);
+        if (settings.cluster().rpoBytes() == 0 || !waitsFor.equals(NOBODY)) {
+            lines.add(DURABLE_MARK);
+            if (!DURABLE.contains(
+                    values.getOrDefault("synchronous_commit", "on").toLowerCase(Locale.ROOT))) {
+                values.put("synchronous_commit", "on");
+            }
+        }
+        values.forEach((name, value) -> lines.add(name + " = " + Quoting.setting(value)));
+        return String.join("\n", lines) + "\n";
+    }
+
+    /** What a declared parameter may change. */
+    private Map<String, String> defaults() {
+        var slots = Math.max(LEAST_SLOTS, 2 * settings.members().size() + 8);
+        var values = new TreeMap<String, String>();
+        values.put("shared_buffers", "128MB");
+        values.put("max_connections", "100");
+        values.put("max_wal_senders", Integer.toString(Math.max(24, slots)));
+        values.put("max_replication_slots", Integer.toString(slots));
+        values.put("max_worker_processes", "16");
+        values.put("max_prepared_transactions", "0");
+        values.put("max_locks_per_transaction", "64");
+        values.put("wal_keep_size", "256MB");
+        values.put("max_slot_wal_keep_size", "4GB");
+        values.put("hot_standby_feedback", "on");
+        // Each side pings after half of this, so a stall of 5 s on the other side ends no stream.
+        values.put("wal_sender_timeout", "12s");
+        values.put("wal_receiver_timeout", "12s");
+        values.put("wal_receiver_status_interval", "1s");
+        // So long a standby that nobody has told anything waits between two attempts to reach its leader; the default
+        // is
+        // 5 s. Each starts a process, which takes tens of milliseconds of a processor just when others need it.
+        values.put("wal_retrieve_retry_interval", "200ms");
+        // Crash recovery begins by forcing everything to disk: one call for the file system instead of one for each
+        // file. It
+        // reports errors since Linux 5.8.
+        values.put("recovery_init_sync_method", "syncfs");
+        certificate.ifPresent(pair -> {
+            values.put("ssl", isEncryptionWanted() ? "on" : "off");
+            values.put("ssl_cert_file", pair.certificate().toString());
+            values.put("ssl_key_file", pair.key().toString());
+        });
+        values.putAll(tls().defaults());
+        values.put("tcp_keepalives_idle", "5");
+        values.put("tcp_keepalives_interval", "2");
+        values.put("tcp_keepalives_count", "3");
+        values.put("log_line_prefix", "%m [%p] %q%u@%d ");
+        values.put("log_destination", "stderr");
+        values.put("logging_collector", "off");
+        values.put("log_checkpoints", "on");
+        values.put("log_lock_waits", "on");
+        values.put("lc_messages", "C");
+        values.put("default_text_search_config", "pg_catalog.english");
+        values.putAll(parameters.usual());
+        inherited.ifPresent(before -> {
+            values.keySet().retainAll(FOR_FAILOVER);
+            values.putAll(before);
+            values.putAll(tls().defaults());
+        });
+        settings.cluster()
+                .around()
+                .backups()
+                .map(BackupSpec::archiveTimeout)
+                .filter(Duration::isPositive)
+                .ifPresent(limit -> values.put(
+                        "archive_timeout", archiveTimeout(limit, values.getOrDefault("archive_timeout", "0"))));
+        return values;
+    }
+
+    /** A tenth of the limit is left for the push. An adopted server keeps a shorter timeout. */
+    public static String archiveTimeout(Duration limit, String inherited) {
+        var seconds = Math.max(1, limit.toSeconds() * 9 / 10);
+        return Units.duration(inherited)
+                        .or(() -> Units.duration(inherited + "s"))
+                        .map(Duration::toSeconds)
+                        .filter(own -> own > 0 && own < seconds)
+                        .orElse(seconds)
+                + "s";
+    }
+
+    /**
+     * Whether a rule of access asks for it, or somebody has declared a certificate. Clients would use it wherever it is offered, and those
+     * who all connect anew after a change of leaders would wait for each other's handshakes.
+     */
+    private boolean isEncryptionWanted() {
+        return parameters.values().containsKey("ssl_cert_file")
+                || settings.cluster().inside().access().stream()
+                        .flatMap(access -> access.rules().stream())
+                        .flatMap(rule -> rule.lines().stream())
+                        .anyMatch(line -> line.type().equals("hostssl"));
+    }
+
+    private Map<String, String> decided() {
+        var values = new TreeMap<String, String>();
+        values.putAll(tls().mark());
+        SiteAdvert.of(settings).ifPresent(advert -> values.put(SiteAdvert.PARAMETER, advert.text()));
+        values.put("cluster_name", settings.instance().value());
+        values.put(
+                "listen_addresses",
+                settings.cluster()
+                        .around()
+                        .listenAddresses(
+                                settings.address(),
+                                settings.members().stream().map(Member::address).toList()));
+        values.put("port", Integer.toString(settings.cluster().port()));
+        values.put("unix_socket_directories", sockets.toString());
+        values.put("wal_level", "logical");
+        values.put("wal_log_hints", "on");
+        values.put("hot_standby", "on");
+        values.put("password_encryption", "scram-sha-256");
+        values.put("synchronous_standby_names", waitsFor);
+
+        // The agent, not the postmaster, decides what follows a crash: a standby may be the faster answer.
+        values.put("restart_after_crash", "off");
+        values.put("recovery_target_timeline", "latest");
+        inherited.ifPresent(before -> keep(before, values));
+        // On standbys too, which archive nothing: the mode cannot be changed when one is promoted.
+        archiveCommand.ifPresent(command -> {
+            values.put("archive_mode", "on");
+            values.put("archive_command", command);
+        });
+        return values;
+    }
+
+    /** An adopted server keeps what only a restart would change, and how it stores passwords. */
+    private void keep(SortedMap<String, String> before, Map<String, String> decided) {
+        decided.keySet().removeAll(List.of("wal_level", "wal_log_hints", "password_encryption"));
+        // A clone has inherited none of these three.
+        if (before.containsKey("unix_socket_directories")) {
+            decided.keySet().removeAll(List.of("cluster_name", "unix_socket_directories"));
+            var around = settings.cluster().around();
+            if (around.listen().isEmpty() && !around.answersThereItself()) {
+                decided.remove("listen_addresses");
+            }
+        }
+    }
+
+    private Map<String, String> recovery(StartAs role) {
+        var values = new TreeMap<String, String>();
+        switch (role) {
+            case StartAs.Primary() -> {}
+            case StartAs.RewindTarget() -> {
+                values.put("wal_keep_size", Integer.MAX_VALUE + "MB");
+                restoreCommand.ifPresent(command -> values.put("restore_command", command));
+            }
+            case StartAs.StandbyOfNobody() -> beLate(values);
+            // Recovery from an archive that has nothing ends where the local WAL ends, and on a new timeline.
+            case StartAs.PromotedAtStart() -> values.put("restore_command", "/bin/false");
+            case StartAs.Standby _
+            when MemberSettings.isNostream(settings) -> {
+                restoreCommand.ifPresent(command -> values.put("restore_command", command));
+                // Each attempt starts pgBackRest.
+                values.put(
+                        "wal_retrieve_retry_interval",
+                        parameters.values().getOrDefault("wal_retrieve_retry_interval", "5s"));
+                beLate(values);
+            }
+            case StartAs.Standby(var upstream, var hurries) -> {
+                if (upstream.catchUp() == CatchUp.RESTORE_FROM_ARCHIVE) {
+                    restoreCommand.ifPresent(command -> values.put("restore_command", command));
+                }
+                if (hurries) {
+                    values.put("wal_init_zero", "off");
+                }
+                values.put(
+                        "primary_conninfo",
+                        connection(
+                                        upstream,
+                                        StandbyName.of(
+                                                MemberSettings.isOtherSite(settings, upstream)
+                                                        ? SitePair.LINK
+                                                        : settings.instance(),
+                                                upstream.epoch()))
+                                + " dbname=postgres"
+                                + (upstream.onlyAsPrimary() ? " target_session_attrs=primary" : ""));
+                if (MemberSettings.isOtherSite(settings, upstream)) {
+                    // Without a slot, the feedback for copies of logical slots would hold back vacuum in all tables.
+                    values.put("wal_receiver_create_temp_slot", "on");
+                }
+                if (MemberSettings.isMember(settings, upstream)) {
+                    values.put("primary_slot_name", settings.instance().slotName());
+                } else {
+                    settings.cluster()
+                            .value(NamedSetting.UPSTREAM_SLOT)
+                            .ifPresent(slot -> values.put("primary_slot_name", slot));
+                }
+                beLate(values);
+            }
+        }
+        return values;
+    }
+
+    /** Its primary does not keep dead rows for what a delayed standby could still show: that would be for as long as the delay. */
+    private void beLate(Map<String, String> values) {
+        delay.ifPresent(late -> {
+            values.put(DELAY, late.toMillis() + "ms");
+            values.put("hot_standby_feedback", "off");
+        });
+    }
+
+    /**
+     * How the replication role connects to another member to copy it; the password is in {@link #passwordFile}. Under a name whose
+     * acknowledgements nobody counts.
+     */
+    public String connectionTo(Upstream upstream) {
+        return connection(upstream, settings.instance().value());
+    }
+
+    private String connection(Upstream upstream, String name) {
+        var values = new ArrayList<String>();
+        values.add("host=" + Quoting.connectionValue(upstream.address().value()));
+        values.add("port=" + upstream.port());
+        values.add("user=" + Quoting.connectionValue(replicator()));
+        values.add("passfile=" + Quoting.connectionValue(passwordFile.toString()));
+        values.add("application_name=" + Quoting.connectionValue(name));
+        values.add("connect_timeout=3 keepalives=1 keepalives_idle=3 keepalives_interval=2 keepalives_count=3");
+        values.add("tcp_user_timeout=8000 gssencmode=disable");
+        // An adopted cluster may have certificates of its own.
+        values.add(
+                inherited.isPresent()
+                                && settings.tls().isEmpty()
+                                && MemberSettings.isMember(settings, upstream)
+                                && !tls().towards(upstream).mode().isEncrypted()
+                        ? "sslmode=prefer"
+                        : tls().conninfo(upstream));
+        return String.join(" ", values);
+    }
+
+    public ServerTls tls() {
+        return new ServerTls(settings, Objects.requireNonNull(passwordFile.getParent()));
+    }
+
+    private String replicator() {
+        return settings.cluster().inside().replicationRole().value();
+    }
+
+    /** Libpq's password file. */
+    public static String passwordFileText(RoleName role, Secret password) {
+        return "*:*:*:" + Quoting.passwordField(role.value()) + ":" + Quoting.passwordField(password.value()) + "\n";
+    }
+}

@@ -1,0 +1,109 @@
+package io.matriarch.agent.postgres.internal.server;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.protocol.spec.FixedParameters;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The configuration that a server had when it was adopted (docs/adopt.md). It takes the place of Matriarch's defaults. An adopted instance has
+ * its own in {@code <instance>/adopted}; one that is added later gets a copy with its data directory.
+ *
+ * @param parameters by name, without those that replication and failover depend on
+ * @param hostBased the text of pg_hba.conf
+ * @param identities the text of pg_ident.conf
+ */
+public record InheritedConfiguration(SortedMap<String, String> parameters, String hostBased, String identities) {
+
+    public static final String SETTINGS = "settings.conf";
+    public static final String HBA = "pg_hba.conf";
+    public static final String IDENT = "pg_ident.conf";
+
+    private static final String ALTERED = "altered.conf";
+    private static final String IN_DATA_DIRECTORY = "matriarch.adopted";
+
+    private static final List<String> MANAGED = List.of(
+            "config_file",
+            "data_directory",
+            "primary_conninfo",
+            "primary_slot_name",
+            "promote_trigger_file",
+            "recovery_min_apply_delay",
+            "recovery_target_timeline",
+            "restart_after_crash",
+            "synchronous_standby_names");
+
+    /** Empty for a server of a cluster that Matriarch has built. */
+    public static Optional<InheritedConfiguration> of(Home home) throws IOException {
+        for (var directory : List.of(directory(home), home.data().resolve(IN_DATA_DIRECTORY))) {
+            if (Files.exists(directory.resolve(SETTINGS))) {
+                var parameters = captured(directory);
+                parameters.keySet().removeIf(name -> MANAGED.contains(name) || name.startsWith("matriarch."));
+                return Optional.of(new InheritedConfiguration(
+                        parameters, text(directory.resolve(HBA)), text(directory.resolve(IDENT))));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Where this instance and its clones inherit parameters from. The files need not exist. */
+    public static List<Path> parameterFiles(Home home) {
+        return List.of(
+                directory(home).resolve(SETTINGS),
+                directory(home).resolve(ALTERED),
+                home.data().resolve(IN_DATA_DIRECTORY).resolve(SETTINGS));
+    }
+
+    public static Path directory(Home home) {
+        return home.directory().resolve("adopted");
+    }
+
+    /** The data directory as the adopted server spelled it, perhaps through a link. pgBackRest compares that text with its {@code pg1-path}. */
+    public static Path spelledData(Home home) {
+        try {
+            var spelled =
+                    Path.of(text(directory(home).resolve("data-directory")).strip());
+            return spelled.isAbsolute() && Files.isSameFile(spelled, home.data()) ? spelled : home.data();
+        } catch (IOException gone) {
+            return home.data();
+        }
+    }
+
+    /** All that was captured. Of what ALTER SYSTEM had set, only what {@link io.matriarch.agent.postgres.internal.parameter.AutoConfiguration} is going to take out of its file. */
+    public static SortedMap<String, String> captured(Path directory) throws IOException {
+        var values = Configuration.valuesIn(text(directory.resolve(SETTINGS)));
+        var altered = Configuration.valuesIn(text(directory.resolve(ALTERED)));
+        altered.keySet().removeIf(name -> !FixedParameters.contains(name));
+        values.putAll(altered);
+        return values;
+    }
+
+    /** In the form of postgresql.conf. */
+    public static String lines(SortedMap<String, String> values) {
+        return values.entrySet().stream()
+                .map(value -> value.getKey() + " = " + Quoting.setting(value.getValue()) + "\n")
+                .collect(Collectors.joining());
+    }
+
+    /** For clones, and so without this host's addresses and paths. */
+    public void copyInto(Path data, ServerFiles files) throws IOException {
+        var directory = data.resolve(IN_DATA_DIRECTORY);
+        var shared = new TreeMap<>(parameters);
+        shared.keySet().removeIf(FixedParameters::isOfTheInstance);
+        files.directory(directory);
+        files.write(directory.resolve(HBA), hostBased);
+        files.write(directory.resolve(IDENT), identities);
+        files.write(directory.resolve(SETTINGS), lines(shared));
+    }
+
+    public static String text(Path file) throws IOException {
+        return Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+    }
+}

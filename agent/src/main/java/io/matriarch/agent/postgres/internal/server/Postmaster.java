@@ -1,0 +1,226 @@
+package io.matriarch.agent.postgres.internal.server;
+
+import io.matriarch.agent.postgres.Commands;
+import io.matriarch.agent.postgres.OsAccount;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.Processes;
+import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.runtime.Deadline;
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The server's main process: started as our child, or adopted. It outlives the agent; its output goes to a file. */
+public final class Postmaster {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Postmaster.class);
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
+    private static final Duration BETWEEN_LOOKS_AT_START = Duration.ofMillis(5);
+    private static final Duration START_CHECK = Duration.ofSeconds(30);
+    private static final Duration KILL_PATIENCE = Duration.ofSeconds(10);
+    private static final int QUOTED_LOG_BYTES = 4_096;
+
+    private final OsAccount account;
+    private final Path data;
+    private final Supplier<Path> spelledData;
+    private final Path log;
+    private final ServerProcesses processes;
+    private final Waiting waiting;
+    private final CopyOnWriteArrayList<Runnable> exitListeners = new CopyOnWriteArrayList<>();
+    private final AtomicLong fences = new AtomicLong();
+    private volatile @Nullable Process child;
+    private volatile Processes.@Nullable Stat main;
+
+    public Postmaster(
+            OsAccount account,
+            Path data,
+            Supplier<Path> spelledData,
+            Path log,
+            ServerProcesses processes,
+            Waiting waiting) {
+        this.account = account;
+        this.data = data;
+        this.spelledData = spelledData;
+        this.log = log;
+        this.processes = processes;
+        this.waiting = waiting;
+    }
+
+    /** The listener hears of an end before another server is started, or not at all. It must not block. */
+    public void onExit(Runnable listener) {
+        exitListeners.add(listener);
+    }
+
+    /** Its process id while it runs. */
+    public Optional<Long> running() {
+        var current = main;
+        return current != null && Processes.isAlive(current) ? Optional.of(current.pid()) : Optional.empty();
+    }
+
+    /** How often it was killed. Whoever is to start it asks first, so that a start which takes several attempts ends with a fence. */
+    public long fences() {
+        return fences.get();
+    }
+
+    /**
+     * Starts it and returns once it has taken hold of its data directory and its port, or has failed to.
+     *
+     * @param fencesBefore how often it had been killed when this was decided
+     */
+    public Outcome start(Programs programs, long fencesBefore) {
+        var left = processes.all();
+        if (!left.isEmpty()) {
+            return new Outcome.Failed("processes are still running in the data directory: " + left);
+        }
+        try {
+            forgetPredecessor();
+            var logBefore = Files.exists(log) ? Files.size(log) : 0;
+            var process = succeed(programs);
+            watch(process);
+            if (fences.get() != fencesBefore) {
+                kill();
+                return new Outcome.Failed("PostgreSQL was fenced during startup");
+            }
+            return waiting.until(waiting.deadline(START_CHECK), BETWEEN_LOOKS_AT_START, () -> hasTakenHold(process))
+                            && process.isAlive()
+                    ? new Outcome.Done()
+                    : failedStart(process, logBefore);
+        } catch (IOException e) {
+            return new Outcome.Failed("cannot start PostgreSQL: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Lock files of a dead postmaster. PostgreSQL removes them too, but not when their process id is in use again, nor while
+     * the dead process still waits to be reaped. That no process is left has been checked.
+     */
+    private void forgetPredecessor() throws IOException {
+        Files.deleteIfExists(data.resolve("postmaster.pid"));
+    }
+
+    /** The same before a single-user server, unless a process is left. */
+    public void forgetDeadPredecessor() throws IOException {
+        if (processes.all().isEmpty()) {
+            forgetPredecessor();
+        }
+    }
+
+    private Process succeed(Programs programs) throws IOException {
+        synchronized (exitListeners) {
+            var process = launch(programs);
+            child = process;
+            main = Processes.alive(process.pid()).orElse(null);
+            return process;
+        }
+    }
+
+    private Process launch(Programs programs) throws IOException {
+        // The working directory marks it as ours from its first moment on.
+        var builder = new ProcessBuilder(account.command(List.of(
+                        programs.of("postgres").toString(),
+                        "-D",
+                        spelledData.get().toString())))
+                .directory(data.toFile())
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        Commands.sanitize(builder.environment());
+        return builder.start();
+    }
+
+    private boolean hasTakenHold(Process process) {
+        return !process.isAlive() || processes.hasSettled(process.pid());
+    }
+
+    private Outcome failedStart(Process process, long logBefore) {
+        return process.isAlive()
+                ? new Outcome.TimedOut("PostgreSQL has not locked its data directory and bound its port")
+                : new Outcome.Failed("PostgreSQL exited with code " + process.exitValue() + ": " + logSince(logBefore));
+    }
+
+    /** What it has written to its log since then; the end of that when it is much. */
+    private String logSince(long offset) {
+        try (var channel = FileChannel.open(log)) {
+            var from = Math.max(offset, channel.size() - QUOTED_LOG_BYTES);
+            var buffer = ByteBuffer.allocate(QUOTED_LOG_BYTES);
+            channel.read(buffer, from);
+            return new String(buffer.array(), 0, buffer.position(), StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            return "cannot read the server log: " + e.getMessage();
+        }
+    }
+
+    /** Adopts the running postmaster of this data directory, if there is one. */
+    public boolean adopt() {
+        var found = processes.postmaster().flatMap(Processes::alive);
+        found.filter(other -> !isMain(other)).ifPresent(other -> {
+            child = null;
+            main = other;
+            LOG.info("adopted the running PostgreSQL, process {}", other.pid());
+            ProcessExit.watch(other, waiting, BETWEEN_LOOKS, () -> ended(other.pid()));
+        });
+        return found.isPresent();
+    }
+
+    private boolean isMain(Processes.Stat other) {
+        var current = main;
+        return current != null && current.pid() == other.pid() && current.startedTicks() == other.startedTicks();
+    }
+
+    private void watch(Process process) {
+        Thread.startVirtualThread(() -> {
+            try {
+                process.waitFor();
+                ended(process.pid());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    private void ended(long which) {
+        LOG.info("PostgreSQL, process {}, has exited", which);
+        synchronized (exitListeners) {
+            var current = main;
+            if (current == null || current.pid() == which) {
+                exitListeners.forEach(Runnable::run);
+            }
+        }
+    }
+
+    /** Whether it ended in time. */
+    public boolean awaitExit(Deadline deadline) {
+        return waiting.until(deadline, Duration.ofMillis(2), () -> running().isEmpty());
+    }
+
+    /** Does nothing when it does not run. */
+    public void signal(Signal signal) {
+        running().ifPresent(signal::send);
+    }
+
+    /** Ends everything at once; safe against a start in another thread. Done once its address can be used again. */
+    public Outcome kill() {
+        fences.incrementAndGet();
+        var deadline = waiting.deadline(KILL_PATIENCE);
+        var current = child;
+        if (current != null) {
+            current.destroyForcibly();
+        }
+        return processes.killAll(KILL_PATIENCE) && awaitExit(deadline)
+                ? new Outcome.Done()
+                : new Outcome.TimedOut("still alive after SIGKILL: " + processes.all());
+    }
+}

@@ -1,0 +1,181 @@
+package io.matriarch.agent.postgres.internal.server;
+
+import io.matriarch.agent.postgres.AgentSession;
+import io.matriarch.agent.postgres.Commands;
+import io.matriarch.agent.postgres.Commands.Ran;
+import io.matriarch.agent.postgres.OsAccount;
+import io.matriarch.agent.postgres.Processes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Runs programs to their end. Never hand a secret to it: arguments and environment can be read by others. */
+public final class ProgramRunner {
+
+    /** An answer is of use only as a whole: pgBackRest's about its backups has half a thousand characters for each, and more. */
+    private static final int MOST_OUTPUT = 64 << 20;
+
+    private static final int SHORT_OUTPUT = 256 << 10;
+
+    /** Of what is said beside it the end is kept, for an error is there. */
+    private static final int MOST_ERRORS = 32 << 10;
+
+    private static final int IDLE_SAMPLES = 10;
+
+    private static final Path NO_INPUT = Path.of("/dev/null");
+
+    private final OsAccount account;
+    private final Path workingDirectory;
+    private final int mostOutput;
+
+    public ProgramRunner(OsAccount account, Path workingDirectory) {
+        this(account, workingDirectory, MOST_OUTPUT);
+    }
+
+    private ProgramRunner(OsAccount account, Path workingDirectory, int mostOutput) {
+        this.account = account;
+        this.workingDirectory = workingDirectory;
+        this.mostOutput = mostOutput;
+    }
+
+    /** For programs whose output grows with the user's data: only its end is kept. */
+    public ProgramRunner withShortOutput() {
+        return new ProgramRunner(account, workingDirectory, SHORT_OUTPUT);
+    }
+
+    /** Runs it, and kills it when the patience runs out. */
+    public Ran run(List<String> words, Duration patience) {
+        return run(words, Map.of(), patience, line -> {});
+    }
+
+    /** Runs it with the content of a file as its input, which nobody else can read then. */
+    public Ran run(List<String> words, Path input, Duration patience) {
+        return run(words, Map.of(), input, within(patience), line -> {});
+    }
+
+    /** Runs it; {@code errorLine} hears every line of its standard error as it comes, from another thread. */
+    public Ran run(List<String> words, Map<String, String> environment, Duration patience, Consumer<String> errorLine) {
+        return run(words, environment, NO_INPUT, within(patience), errorLine);
+    }
+
+    /** Runs it for as long as it takes, and kills it when neither it nor a child has used a processor or a disk for {@code idle}. */
+    public Ran runWhileActive(List<String> words, Duration idle, Consumer<String> errorLine) {
+        return run(words, Map.of(), NO_INPUT, process -> awaitWhileActive(process, idle), errorLine);
+    }
+
+    /** Waits for a process; false when it is to be killed. */
+    @FunctionalInterface
+    private interface Wait {
+        boolean untilExit(Process process) throws InterruptedException;
+    }
+
+    private static Wait within(Duration patience) {
+        return process -> process.waitFor(patience.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private static boolean awaitWhileActive(Process process, Duration idle) throws InterruptedException {
+        var used = Duration.ZERO;
+        var idleSamples = 0;
+        while (!process.waitFor(idle.toNanos() / IDLE_SAMPLES, TimeUnit.NANOSECONDS)) {
+            var tree = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                    .toList();
+            var before = used;
+            used = tree.stream()
+                    .flatMap(one -> one.info().totalCpuDuration().stream())
+                    .reduce(Duration.ZERO, Duration::plus);
+            var busy = tree.stream()
+                    .flatMap(one -> Processes.alive(one.pid()).stream())
+                    .anyMatch(ServerProcesses::isBusy);
+            idleSamples = busy || !used.equals(before) ? 0 : idleSamples + 1;
+            if (idleSamples >= IDLE_SAMPLES) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private Ran run(
+            List<String> words, Map<String, String> environment, Path input, Wait wait, Consumer<String> errorLine) {
+        var program = Path.of(words.getFirst()).getFileName().toString();
+        Process process;
+        try {
+            process = prepared(words, environment, input).start();
+        } catch (IOException e) {
+            return new Ran.NotStarted(program + ": " + e.getMessage());
+        }
+        var output = new Tail(mostOutput);
+        var errors = new Tail(MOST_ERRORS);
+        var readers = List.of(
+                Thread.startVirtualThread(() -> read(process.getInputStream(), mostOutput, output::add)),
+                Thread.startVirtualThread(() -> read(process.getErrorStream(), MOST_ERRORS, line -> {
+                    errors.add(line);
+                    errorLine.accept(line);
+                })));
+        try {
+            if (!wait.untilExit(process)) {
+                destroy(process);
+                return new Ran.TimedOut(program);
+            }
+            for (var reader : readers) {
+                reader.join(Duration.ofSeconds(1));
+            }
+            return new Ran.Exited(process.exitValue(), output.text(), errors.text());
+        } catch (InterruptedException e) {
+            destroy(process);
+            Thread.currentThread().interrupt();
+            return new Ran.TimedOut(program);
+        }
+    }
+
+    private ProcessBuilder prepared(List<String> words, Map<String, String> environment, Path input) {
+        var builder = new ProcessBuilder(account.command(words))
+                .directory(workingDirectory.toFile())
+                .redirectInput(input.toFile());
+        Commands.sanitize(builder.environment());
+        builder.environment().put("PGOPTIONS", AgentSession.OPTIONS);
+        builder.environment().putAll(environment);
+        return builder;
+    }
+
+    private static void destroy(Process process) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+    }
+
+    private static void read(InputStream stream, int longestLine, Consumer<String> line) {
+        try (var reader = ShortLines.of(stream, longestLine)) {
+            for (var text = reader.readLine(); text != null; text = reader.readLine()) {
+                line.accept(text);
+            }
+        } catch (IOException streamClosed) {
+            // The program was destroyed; what has been read is all there is.
+        }
+    }
+
+    /** The last characters of a stream of lines. */
+    private static final class Tail {
+        private final StringBuilder kept = new StringBuilder();
+        private final int most;
+
+        Tail(int most) {
+            this.most = most;
+        }
+
+        synchronized void add(String line) {
+            kept.append(line).append('\n');
+            if (kept.length() > 2 * most) {
+                kept.delete(0, kept.length() - most);
+            }
+        }
+
+        synchronized String text() {
+            return kept.toString().strip();
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package io.matriarch.agent.postgres.internal.server;
+
+import io.matriarch.agent.postgres.OsAccount;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Files and directories of one server, owned by its account, for nobody else to read. */
+public final class ServerFiles {
+
+    /** Of {@code sun_path}, less the NUL. */
+    private static final int LONGEST_SOCKET_PATH = 107;
+
+    private final OsAccount account;
+
+    public ServerFiles(OsAccount account) {
+        this.account = account;
+    }
+
+    /** Makes a directory of mode 0700 and its parents. */
+    public void directory(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
+            return;
+        }
+        var parent = directory.getParent();
+        if (parent != null) {
+            Files.createDirectories(parent);
+        }
+        Files.createDirectory(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        account.own(directory);
+    }
+
+    /** Whether the server's account can rename that directory, and make others beside it on the same file system. */
+    public boolean mayRename(Path directory) throws IOException {
+        var parent = directory.getParent();
+        return parent != null
+                && !Files.isSymbolicLink(directory)
+                && !Mounts.isMountPoint(directory)
+                && (account.prefix().isEmpty()
+                        ? Files.isWritable(parent)
+                        : Files.getOwner(parent).getName().equals(account.name()));
+    }
+
+    /** Replaces a link at once by another. */
+    public void link(Path link, Path target) throws IOException {
+        var fresh = link.resolveSibling("." + link.getFileName() + ".new");
+        Files.deleteIfExists(fresh);
+        Files.createSymbolicLink(fresh, target);
+        rename(fresh, link);
+    }
+
+    /** Copies a file as the account's, and does not return before that is on the disk. */
+    public void copy(Path from, Path to) throws IOException {
+        Files.copy(from, to);
+        account.own(to);
+        sync(to);
+    }
+
+    /** Replaces a file at once by another, of mode 0600, that is on the disk before it gets its name. */
+    public void write(Path file, String text) throws IOException {
+        var fresh = fresh(file, text);
+        sync(fresh);
+        rename(fresh, file);
+    }
+
+    private Path fresh(Path file, String text) throws IOException {
+        var fresh = file.resolveSibling("." + file.getFileName() + ".new");
+        Files.deleteIfExists(fresh);
+        Files.createFile(fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        account.own(fresh);
+        Files.writeString(fresh, text);
+        return fresh;
+    }
+
+    /**
+     * Replaces a file at once by another, unless it says that already. For what is written anew before every start: it need not outlive
+     * a loss of power, and the disk is not waited for.
+     */
+    public void configure(Path file, String text) throws IOException {
+        if (!Files.exists(file) || !Files.readString(file).equals(text)) {
+            Files.move(fresh(file, text), file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    /** Makes an empty file that somebody is waiting for; it may be lost with the power, as the one who waits is. */
+    public void touch(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            account.own(file);
+        }
+    }
+
+    /** Renames, and does not return before that is on the disk. */
+    public void rename(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        sync(Objects.requireNonNull(to.getParent()));
+    }
+
+    /** Deletes a directory with all that is in it; links are deleted, not followed. */
+    public void deleteTree(Path directory) throws IOException {
+        if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            try (var entries = Files.newDirectoryStream(directory)) {
+                for (var entry : entries) {
+                    deleteTree(entry);
+                }
+            } catch (DirectoryIteratorException unreadable) {
+                throw new IOException("cannot list " + directory, unreadable);
+            }
+        }
+        Files.deleteIfExists(directory);
+    }
+
+    /** The bytes of all files below, as of now; files come and go meanwhile. */
+    public static long size(Path directory) {
+        try (Stream<Path> tree = Files.walk(directory)) {
+            return tree.mapToLong(ServerFiles::sizeOrZero).sum();
+        } catch (IOException | UncheckedIOException changedMeanwhile) {
+            return 0;
+        }
+    }
+
+    /** Makes the directory of {@link #socket}. */
+    public Path socketDirectory(Path wanted, int port) throws IOException {
+        var chosen = Objects.requireNonNull(socket(wanted, port).getParent());
+        directory(chosen);
+        if (!chosen.equals(wanted)) {
+            requirePrivate(chosen);
+        }
+        return chosen;
+    }
+
+    /** The server's unix socket: in {@code wanted}, or in a short directory of our own when the path would be too long for a socket. */
+    public static Path socket(Path wanted, int port) {
+        var socket = wanted.resolve(".s.PGSQL." + port);
+        return socket.toString().getBytes(StandardCharsets.UTF_8).length <= LONGEST_SOCKET_PATH
+                ? socket
+                : Path.of(
+                        "/tmp",
+                        String.format(
+                                Locale.ROOT, "matriarch-%08x", wanted.toString().hashCode()),
+                        ".s.PGSQL." + port);
+    }
+
+    /** In a directory that everybody can write, somebody may have been first. */
+    private void requirePrivate(Path directory) throws IOException {
+        var owner = Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).getName();
+        var permissions =
+                PosixFilePermissions.toString(Files.getPosixFilePermissions(directory, LinkOption.NOFOLLOW_LINKS));
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+                || !owner.equals(account.name())
+                || !permissions.equals("rwx------")) {
+            throw new IOException(directory + " is not a private directory of " + account.name() + " (" + owner + ", "
+                    + permissions + ")");
+        }
+    }
+
+    /** The siblings of {@code path} whose names begin with its own and {@code infix}. */
+    public static List<Path> siblings(Path path, String infix) throws IOException {
+        var parent = Objects.requireNonNull(path.getParent());
+        var prefix = path.getFileName() + infix;
+        try (Stream<Path> entries = Files.list(parent)) {
+            return entries.filter(entry -> entry.getFileName().toString().startsWith(prefix))
+                    .sorted()
+                    .toList();
+        } catch (NoSuchFileException nothingThere) {
+            return List.of();
+        }
+    }
+
+    public static void sync(Path path) throws IOException {
+        try (var channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    private static long sizeOrZero(Path path) {
+        try {
+            return Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS) ? Files.size(path) : 0;
+        } catch (IOException gone) {
+            return 0;
+        }
+    }
+
+    /** For people. The message of a file system's exception is often only a path. */
+    public static String describe(IOException e) {
+        return e instanceof FileSystemException || e.getMessage() == null ? e.toString() : e.getMessage();
+    }
+}

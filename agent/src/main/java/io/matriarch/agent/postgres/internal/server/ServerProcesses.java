@@ -1,0 +1,177 @@
+package io.matriarch.agent.postgres.internal.server;
+
+import io.matriarch.agent.postgres.Processes;
+import io.matriarch.agent.postgres.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds and ends the {@link Processes} of one data directory. */
+public final class ServerProcesses {
+
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(5);
+
+    /** Of postmaster.pid. */
+    private static final int STATUS_LINE = 8;
+
+    public static final Path PROC = Path.of("/proc");
+
+    private final Path data;
+    private final Waiting waiting;
+
+    public ServerProcesses(Path data, Waiting waiting) {
+        this.data = data;
+        this.waiting = waiting;
+    }
+
+    /** All live processes of the data directory. */
+    public List<Processes.Stat> all() {
+        return realData().map(Processes::in).orElse(List.of());
+    }
+
+    /** What {@code postmaster} has started; found without a look at every process of the machine, as {@link #all} takes. */
+    public List<Processes.Stat> childrenOf(long postmaster) {
+        try {
+            return children(postmaster)
+                    .lines()
+                    .flatMap(line -> Stream.of(line.split(" ", -1)))
+                    .filter(child -> !child.isEmpty())
+                    .flatMap(child -> Processes.alive(Long.parseLong(child)).stream())
+                    .toList();
+        } catch (IOException goneOrNotTold) {
+            // Not every kernel lists them.
+            return Processes.isAlive(postmaster) ? all() : List.of();
+        }
+    }
+
+    /** The one that applies WAL, of a standby or of a server that recovers from a crash. */
+    public Optional<Long> recovery(long postmaster) {
+        return childrenOf(postmaster).stream()
+                .map(Processes.Stat::pid)
+                .filter(child -> title(child).contains(": startup"))
+                .findFirst();
+    }
+
+    /**
+     * One that comes up after the password was taken away reaches nobody; one that was there before is ended. The kernel's list of children is
+     * quickly read, but may lack one while another ends, so all processes are looked at before it counts.
+     */
+    public boolean haveNoReceiver(long postmaster) {
+        return endReceivers(childrenOf(postmaster)) && endReceivers(all());
+    }
+
+    /** Whether there was none. */
+    private static boolean endReceivers(List<Processes.Stat> some) {
+        var receivers = some.stream()
+                .filter(process -> title(process.pid()).contains(": walreceiver"))
+                .toList();
+        receivers.forEach(receiver -> Signal.TERM.send(receiver.pid()));
+        return receivers.isEmpty();
+    }
+
+    /** The postmaster that postmaster.pid names, when it is alive and really of this data directory. */
+    public Optional<Long> postmaster() {
+        return lockFile().flatMap(this::postmasterIn);
+    }
+
+    /**
+     * Whether the postmaster of that number has its shared memory and its sockets. Before that it may still end because somebody else has
+     * its port; PostgreSQL adds its status to postmaster.pid, as the eighth line, right after.
+     */
+    boolean hasSettled(long postmaster) {
+        return lockFile()
+                .filter(lines -> lines.size() >= STATUS_LINE
+                        && !lines.get(STATUS_LINE - 1).isBlank())
+                .flatMap(this::postmasterIn)
+                .filter(found -> found == postmaster)
+                .isPresent();
+    }
+
+    private Optional<List<String>> lockFile() {
+        try {
+            return Optional.of(Files.readAllLines(data.resolve("postmaster.pid")));
+        } catch (IOException noneOrHalfWritten) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Long> postmasterIn(List<String> lockFile) {
+        try {
+            var pid = lockFile.isEmpty()
+                    ? 0
+                    : Math.abs(Long.parseLong(lockFile.getFirst().strip()));
+            var home = realData();
+            return home.isPresent()
+                            && worksIn(PROC.resolve(Long.toString(pid)), home.get())
+                            && Processes.alive(pid)
+                                    .filter(ServerProcesses::isOurs)
+                                    .isPresent()
+                    ? Optional.of(pid)
+                    : Optional.empty();
+        } catch (NumberFormatException halfWritten) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Kills all of them, stopped ones too, until none is left; whether that was so in time. One that is ending has no directory any more
+     * a moment before it has ended, and is not found; the caller knows its postmaster.
+     */
+    public boolean killAll(Duration patience) {
+        return waiting.until(waiting.deadline(patience), BETWEEN_LOOKS, () -> {
+            var left = all();
+            // The postmaster first: it would start others.
+            postmaster().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
+            left.forEach(ServerProcesses::kill);
+            return left.isEmpty();
+        });
+    }
+
+    private Optional<Path> realData() {
+        try {
+            return Optional.of(data.toRealPath());
+        } catch (IOException absent) {
+            return Optional.empty();
+        }
+    }
+
+    public static String children(long pid) throws IOException {
+        return Files.readString(PROC.resolve(pid + "/task/" + pid + "/children"));
+    }
+
+    public static boolean isOurs(Processes.Stat stat) {
+        return stat.command().equals("postgres") || stat.terminal() == 0;
+    }
+
+    /** Whether it runs, or waits for a processor or a disk. */
+    static boolean isBusy(Processes.Stat process) {
+        return process.state() == 'R' || process.state() == 'D';
+    }
+
+    /** The title a process of PostgreSQL has given itself, such as {@code postgres: pg-test-1: walsender replicator ...}. */
+    public static String title(long pid) {
+        try {
+            return Files.readString(PROC.resolve(Long.toString(pid)).resolve("cmdline"))
+                    .replace('\0', ' ')
+                    .strip();
+        } catch (IOException gone) {
+            return "";
+        }
+    }
+
+    public static void kill(Processes.Stat process) {
+        ProcessHandle.of(process.pid()).ifPresent(ProcessHandle::destroyForcibly);
+    }
+
+    public static boolean worksIn(Path process, Path home) {
+        try {
+            return Files.readSymbolicLink(process.resolve("cwd")).equals(home);
+        } catch (IOException goneOrNotOurs) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.matriarch.agent.postgres.internal.server;
+
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.Processes;
+import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.runtime.Deadline;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops a server: fast, then immediately, then by force.
+ *
+ * <p>A fast shutdown writes its checkpoint and then waits, without a bound, until every standby has taken all WAL. A standby
+ * that is stuck would hold it up for ever. So once the checkpoint is on the disk and some standby has taken everything, the
+ * others get {@link #LAGGARD_GRACE}; their WAL senders are then ended with SIGTERM, which spoils nothing: the shutdown stays a
+ * clean one, and the laggard takes the rest from the next leader.
+ *
+ * <p>When the checkpoint is on the disk, and nobody is left who writes, sends or archives anything, only the postmaster has to clear its
+ * memory away. On a busy machine that takes half a second, in which nobody leads: it is killed.
+ *
+ * <p>It also waits until all WAL is archived, or the archive has failed three times, each time for as long as it likes: minutes,
+ * when a store does not answer. That gets {@link #ARCHIVE_GRACE} once nothing else is left to do. The next leader archives the rest;
+ * in a major upgrade {@link io.matriarch.agent.postgres.internal.upgrade.UpgradeWalArchiving} does.
+ */
+public final class Shutdown {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
+    private static final Duration LAGGARD_GRACE = Duration.ofSeconds(1);
+    private static final Duration ARCHIVE_GRACE = Duration.ofSeconds(2);
+    private static final Duration LAST_MOMENT = Duration.ofMillis(500);
+    private static final Duration BETWEEN_CHECKS = Duration.ofMillis(100);
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(2);
+    private static final Duration IMMEDIATE_PATIENCE = Duration.ofSeconds(2);
+
+    /** The checkpointer ends once it has written the checkpoint and the statistics. */
+    private static final List<String> LAST_TO_WORK = List.of(": checkpointer", ": walsender ", ": archiver");
+
+    private final Postmaster postmaster;
+    private final ServerProcesses processes;
+    private final BooleanSupplier cleanOnDisk;
+    private final Waiting waiting;
+
+    /** @param cleanOnDisk whether pg_control says that the shutdown's checkpoint has been written */
+    public Shutdown(Postmaster postmaster, ServerProcesses processes, BooleanSupplier cleanOnDisk, Waiting waiting) {
+        this.postmaster = postmaster;
+        this.processes = processes;
+        this.cleanOnDisk = cleanOnDisk;
+        this.waiting = waiting;
+    }
+
+    /** @param hasSuccessorToArchive false before a major upgrade: a copy that is cut short could not be repeated in time */
+    public Outcome within(Duration patience, boolean hasSuccessorToArchive) {
+        if (postmaster.running().isEmpty()) {
+            return postmaster.kill();
+        }
+        var deadline = waiting.deadline(patience);
+        var sendersBefore = senders().size();
+        // Somebody may have had it stand still, and be gone.
+        postmaster.signal(Signal.CONT);
+        postmaster.signal(Signal.INT);
+        var someFinishedAt = waiting.deadline(Duration.ofDays(1));
+        var anyFinished = false;
+        var onlyArchives = Optional.<Deadline>empty();
+        while (!deadline.hasPassed()) {
+            var nextCheck = waiting.deadline(min(BETWEEN_CHECKS, deadline.leftOrAtLeast(Duration.ZERO)));
+            if (waiting.until(
+                    nextCheck, BETWEEN_LOOKS, () -> postmaster.running().isEmpty() || isOver())) {
+                return postmaster.kill();
+            }
+            var left = senders();
+            if (!anyFinished && left.size() < sendersBefore) {
+                anyFinished = true;
+                someFinishedAt = waiting.deadline(LAGGARD_GRACE);
+            }
+            if (!left.isEmpty()
+                    && (someFinishedAt.hasPassed() || isLastMoment(deadline))
+                    && cleanOnDisk.getAsBoolean()) {
+                LOG.warn("shutting down without waiting for standbys that do not receive WAL: {}", left);
+                left.forEach(sender -> Signal.TERM.send(sender.pid()));
+            }
+            if (hasSuccessorToArchive && onlyArchives.isEmpty() && isOnlyArchiving()) {
+                onlyArchives = Optional.of(waiting.deadline(ARCHIVE_GRACE));
+            }
+            if (onlyArchives.filter(Deadline::hasPassed).isPresent()) {
+                LOG.info("shutting down without waiting for the archiver; the remaining WAL is archived later");
+                return immediately();
+            }
+        }
+        LOG.warn("the fast shutdown took more than {}: shutting down immediately", Durations.text(patience));
+        return immediately();
+    }
+
+    private Outcome immediately() {
+        postmaster.signal(Signal.QUIT);
+        postmaster.awaitExit(waiting.deadline(IMMEDIATE_PATIENCE));
+        return postmaster.kill();
+    }
+
+    /** The kernel's list of children may lack one while another ends, so all processes are looked at before it counts. */
+    private boolean isOver() {
+        return cleanOnDisk.getAsBoolean() && doNothing(children()) && doNothing(processes.all());
+    }
+
+    private static boolean doNothing(List<Processes.Stat> some) {
+        return some.stream()
+                .map(process -> ServerProcesses.title(process.pid()))
+                .noneMatch(title -> LAST_TO_WORK.stream().anyMatch(title::contains));
+    }
+
+    private List<Processes.Stat> children() {
+        return postmaster.running().map(processes::childrenOf).orElse(List.of());
+    }
+
+    private List<Processes.Stat> senders() {
+        return titled(": walsender ");
+    }
+
+    /** From PostgreSQL 18 on the checkpointer outlives the archiver, so pg_control has to say that its work is done. */
+    private boolean isOnlyArchiving() {
+        return !titled(": archiver").isEmpty() && senders().isEmpty() && cleanOnDisk.getAsBoolean();
+    }
+
+    private List<Processes.Stat> titled(String part) {
+        return children().stream()
+                .filter(process -> ServerProcesses.title(process.pid()).contains(part))
+                .toList();
+    }
+
+    private static boolean isLastMoment(Deadline deadline) {
+        return deadline.left().compareTo(LAST_MOMENT) < 0;
+    }
+
+    private static Duration min(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+}

@@ -1,0 +1,117 @@
+package io.matriarch.agent.postgres.internal.server;
+
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.spec.PoolerSpec;
+import io.matriarch.protocol.spec.VirtualAddressSpec;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a server shows the other site, in a parameter of its own. So a site needs no port, password or certificate besides those of replication.
+ *
+ * @param peer the cluster that it takes for the other site
+ * @param clients a digest of what its pooler serves; absent if it forwards no clients
+ */
+public record SiteAdvert(
+        ClusterName peer,
+        SiteRecord record,
+        Optional<Integer> poolerPort,
+        Optional<NodeAddress> virtualIp,
+        Optional<String> clients,
+        boolean promotable,
+        boolean delayed) {
+
+    public static final String PARAMETER = "matriarch.site";
+
+    private static final String ABSENT = "-";
+    private static final int FIELDS = 7;
+
+    /** Any user can read the parameter, so the digest is too short to confirm a guessed password. */
+    private static final int DIGEST_DIGITS = 4;
+
+    public static Optional<SiteAdvert> of(ServerSettings settings) {
+        var cluster = settings.cluster();
+        var pooler = cluster.around().pooler();
+        return SitePair.of(cluster)
+                .map(pair -> new SiteAdvert(
+                        pair.peer(),
+                        SiteRecord.of(cluster),
+                        pooler.map(PoolerSpec::port),
+                        cluster.around().virtualAddress().map(VirtualAddressSpec::address),
+                        Optional.of(pooler.map(spec -> digest(spec, settings)).orElse("none"))
+                                .filter(_ -> pair.forwards()),
+                        Member.of(settings.instance(), settings.members())
+                                .filter(self ->
+                                        self.mayLead() && !self.patroni().nofailover())
+                                .isPresent(),
+                        MemberSettings.delay(settings).isPresent()));
+    }
+
+    private static String digest(PoolerSpec pooler, ServerSettings settings) {
+        var databases = pooler.databases().stream()
+                .map(database -> database.name().value())
+                .sorted();
+        var users = pooler.users().stream()
+                .map(PoolerSpec.PooledUser::name)
+                .sorted()
+                .map(name -> name + "="
+                        + Optional.ofNullable(settings.rolePasswords().get(name))
+                                .map(Secret::value)
+                                .orElse(""));
+        var text = Stream.concat(databases, users)
+                .collect(Collectors.joining(
+                        "\0", "", settings.replicationPassword().value()));
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .substring(0, DIGEST_DIGITS);
+    }
+
+    String text() {
+        return String.join(
+                " ",
+                peer.value(),
+                record.text(),
+                word(poolerPort),
+                word(virtualIp),
+                word(clients),
+                Boolean.toString(promotable),
+                Boolean.toString(delayed));
+    }
+
+    private static String word(Optional<?> value) {
+        return value.map(Object::toString).orElse(ABSENT);
+    }
+
+    /** A later release may append fields. */
+    public static Optional<SiteAdvert> parse(String text) {
+        var fields = text.split(" ", -1);
+        try {
+            return fields.length < FIELDS
+                    ? Optional.empty()
+                    : SiteRecord.parse(fields[1])
+                            .map(record -> new SiteAdvert(
+                                    new ClusterName(fields[0]),
+                                    record,
+                                    value(fields[2]).map(Integer::parseInt),
+                                    value(fields[3]).map(NodeAddress::new),
+                                    value(fields[4]),
+                                    Boolean.parseBoolean(fields[5]),
+                                    Boolean.parseBoolean(fields[6])));
+        } catch (IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<String> value(String word) {
+        return Optional.of(word).filter(_ -> !word.equals(ABSENT));
+    }
+}

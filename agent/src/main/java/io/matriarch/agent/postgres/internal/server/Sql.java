@@ -1,0 +1,433 @@
+package io.matriarch.agent.postgres.internal.server;
+
+import io.matriarch.agent.postgres.AgentSession;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.UnixSocketFactory;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.runtime.Deadline;
+import io.matriarch.runtime.Ticker;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.SocketTimeoutException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection to a server, opened when it is needed, kept while it works. Every question is bounded by a patience, also when
+ * the server is stopped (SIGSTOP) and only its kernel still answers.
+ */
+public final class Sql implements AutoCloseable {
+
+    private static final Duration LEAST = Duration.ofMillis(1);
+    /** An attempt that nobody waits for any more ends by itself after this, in seconds. */
+    private static final int CONNECT_LIMIT_SECONDS = 5;
+
+    /** The class of SQLSTATEs. */
+    private static final String NOT_AUTHORIZED = "28";
+
+    /** SQLSTATEs of a login to a database that does not exist, or does not allow connections. */
+    private static final List<String> NO_DATABASE = List.of("3D000", "55000");
+
+    private static final String TEMPLATE = "template1";
+
+    /** From which all others are made. */
+    public static final DatabaseName MAINTENANCE = new DatabaseName("postgres");
+
+    private final Supplier<Target> target;
+    private final Ticker ticker;
+    private final ReentrantLock lock = new ReentrantLock();
+    private @Nullable Connection connection;
+    private @Nullable CompletableFuture<Connection> attempt;
+
+    /** Such a connection is closed after each question: it would block CREATE DATABASE, or DROP DATABASE of a user's. */
+    private volatile boolean inFallback;
+
+    public Sql(Supplier<Target> target, Ticker ticker) {
+        this.target = target;
+        this.ticker = ticker;
+    }
+
+    /**
+     * To whom to connect, and as whom.
+     *
+     * @param from the local end, when it matters
+     * @param options settings of the session, as for {@code postgres -c}
+     * @param replication whether it takes the commands of the replication protocol beside SQL
+     * @param socket tried first, with peer authentication; TCP with the password is for when it is missing or refuses the login, and needs {@code from}
+     * @param fallbacks the databases to try if that one is missing or closed
+     */
+    public record Target(
+            NodeAddress address,
+            int port,
+            String database,
+            String user,
+            Secret password,
+            Optional<NodeAddress> from,
+            String options,
+            ServerTls.Client tls,
+            boolean replication,
+            Optional<Path> socket,
+            List<String> fallbacks) {
+
+        /** The agent's own way to its server. */
+        public static Target superuser(Home home, ServerSettings settings) {
+            var fallbacks = new ArrayList<>(List.of(TEMPLATE));
+            settings.cluster()
+                    .databases()
+                    .forEach(spec -> fallbacks.add(spec.name().value()));
+            return local(home, settings, MAINTENANCE.value(), SuperuserSession.CATALOG_ONLY, fallbacks);
+        }
+
+        /** The same into a database, for its catalog. */
+        public static Target catalogOf(Home home, ServerSettings settings, String database) {
+            return local(home, settings, database, SuperuserSession.CATALOG_ONLY, List.of());
+        }
+
+        /** The same into a database, with its search_path. */
+        public static Target inside(Home home, ServerSettings settings, String database) {
+            return local(home, settings, database, "", List.of());
+        }
+
+        /** A restored copy, by its socket alone: over TCP the member's own server might answer. */
+        public static Target copy(ServerSettings settings, Path socket, String database, String options) {
+            return new Target(
+                    settings.address(),
+                    settings.cluster().port(),
+                    database,
+                    Configuration.SUPERUSER,
+                    settings.postgresPassword(),
+                    Optional.empty(),
+                    SuperuserSession.SUPERUSER_OPTIONS + options,
+                    ServerTls.Client.PLAIN,
+                    false,
+                    Optional.of(socket),
+                    database.equals(TEMPLATE) ? List.of(MAINTENANCE.value()) : List.of());
+        }
+
+        /** An ordinary session on another member, as the replication role. */
+        public static Target replicator(Home home, ServerSettings settings, Upstream member) {
+            return new Target(
+                    member.address(),
+                    member.port(),
+                    Configuration.SUPERUSER,
+                    settings.cluster().inside().replicationRole().value(),
+                    settings.replicationPassword(),
+                    Optional.empty(),
+                    AgentSession.OPTIONS + SuperuserSession.CATALOG_ONLY,
+                    new ServerTls(settings, home.secrets()).towards(member),
+                    false,
+                    Optional.empty(),
+                    List.of());
+        }
+
+        private static Target local(
+                Home home, ServerSettings settings, String database, String options, List<String> fallbacks) {
+            var port = settings.cluster().port();
+            return new Target(
+                    settings.address(),
+                    port,
+                    database,
+                    Configuration.SUPERUSER,
+                    settings.postgresPassword(),
+                    Optional.of(settings.address()),
+                    SuperuserSession.SUPERUSER_OPTIONS + AgentSession.ofVersionIn(home.data()) + options,
+                    ServerTls.Client.PLAIN,
+                    false,
+                    Optional.of(ServerFiles.socket(home.sockets(), port)),
+                    fallbacks);
+        }
+    }
+
+    /** What comes of a question. */
+    public sealed interface Answer<T> {
+        record Value<T>(T value) implements Answer<T> {}
+
+        /**
+         * The server said no.
+         *
+         * @param state SQLSTATE, five characters
+         */
+        record Rejected<T>(String state, String why) implements Answer<T> {}
+
+        /** Nobody listens there, or the connection broke. */
+        record Unreachable<T>(String why) implements Answer<T> {}
+
+        /** No answer within the patience: nothing is known. */
+        record TimedOut<T>() implements Answer<T> {}
+
+        /** The value; empty when there is none, for whatever reason. */
+        default Optional<T> toOptional() {
+            return this instanceof Value<T>(var value) ? Optional.of(value) : Optional.empty();
+        }
+
+        /** Why there is no value, in words. */
+        default String problem() {
+            return switch (this) {
+                case Value<T> value -> "";
+                case Rejected<T>(var state, var why) -> why + " (" + state + ")";
+                case Unreachable<T>(var why) -> why;
+                case TimedOut<T>() -> "timed out";
+            };
+        }
+    }
+
+    /** Something to ask on a connection. */
+    @FunctionalInterface
+    public interface Question<T> {
+        T on(Connection connection) throws SQLException;
+    }
+
+    public <T> Answer<T> ask(Duration patience, Question<T> question) {
+        var deadline = Deadline.in(patience, ticker);
+        try {
+            if (!lock.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+                return new Answer.TimedOut<>();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new Answer.TimedOut<>();
+        }
+        try {
+            return answered(deadline, question);
+        } finally {
+            if (inFallback) {
+                forget();
+            }
+            lock.unlock();
+        }
+    }
+
+    /** The first column of what a statement returns, without nulls. */
+    public List<String> values(Duration patience, String text) throws IOException {
+        var answer = ask(patience, connection -> values(connection, text));
+        return answer.toOptional().orElseThrow(() -> new IOException(answer.problem()));
+    }
+
+    public static List<String> values(Connection connection, String text) throws SQLException {
+        var values = new ArrayList<String>();
+        try (var statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            if (statement.execute(text)) {
+                for (var rows = statement.getResultSet(); rows.next(); ) {
+                    Optional.ofNullable(rows.getString(1)).ifPresent(values::add);
+                }
+            }
+        }
+        return values;
+    }
+
+    private <T> Answer<T> answered(Deadline deadline, Question<T> question) {
+        try {
+            var open = opened(deadline);
+            var millis = Math.max(1, deadline.left().toMillis());
+            open.setNetworkTimeout(Runnable::run, (int) Math.min(Integer.MAX_VALUE, millis));
+            return new Answer.Value<>(question.on(open));
+        } catch (SQLException e) {
+            var answer = Sql.<T>translated(e);
+            if (!(answer instanceof Answer.Rejected<T>(var state, var why)) || state.startsWith("57P")) {
+                forget();
+            }
+            return answer;
+        } catch (TimeoutException e) {
+            return new Answer.TimedOut<>();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            forget();
+            return new Answer.TimedOut<>();
+        }
+    }
+
+    /** The connection; a slow attempt goes on after this call has given up, and the next one takes its result. */
+    private Connection opened(Deadline deadline) throws SQLException, TimeoutException, InterruptedException {
+        var kept = connection;
+        if (kept != null && !kept.isClosed()) {
+            return kept;
+        }
+        var current = attempt;
+        if (current == null) {
+            current = new CompletableFuture<>();
+            attempt = current;
+            startConnecting(current);
+        }
+        try {
+            var fresh = current.get(deadline.leftOrAtLeast(LEAST).toNanos(), TimeUnit.NANOSECONDS);
+            connection = fresh;
+            attempt = null;
+            return fresh;
+        } catch (ExecutionException e) {
+            attempt = null;
+            throw e.getCause() instanceof SQLException cause ? cause : new SQLException(e.getCause());
+        }
+    }
+
+    private void startConnecting(CompletableFuture<Connection> result) {
+        var wanted = target.get();
+        Thread.startVirtualThread(() -> {
+            try {
+                result.complete(connect(wanted));
+            } catch (SQLException | RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+        });
+    }
+
+    private Connection connect(Target target) throws SQLException {
+        try {
+            inFallback = false;
+            return connect(target, target.database());
+        } catch (SQLException refused) {
+            if (NO_DATABASE.contains(String.valueOf(refused.getSQLState()))) {
+                inFallback = true;
+                for (var database : target.fallbacks()) {
+                    try {
+                        return connect(target, database);
+                    } catch (SQLException too) {
+                        refused.addSuppressed(too);
+                    }
+                }
+            }
+            throw refused;
+        }
+    }
+
+    private static Connection connect(Target target, String database) throws SQLException {
+        if (target.socket().isPresent()) {
+            var local = new Properties();
+            local.setProperty("socketFactory", UnixSocketFactory.class.getName());
+            local.setProperty("socketFactoryArg", target.socket().get().toString());
+            local.setProperty("password", "");
+            try {
+                return connect(target, database, local);
+            } catch (SQLException failed) {
+                if (target.from().isEmpty() || !isWorthTcp(translated(failed))) {
+                    throw failed;
+                }
+            }
+        }
+        var remote = new Properties();
+        remote.setProperty("password", target.password().value());
+        target.from().ifPresent(own -> remote.setProperty("localSocketAddress", own.value()));
+        return connect(target, database, remote);
+    }
+
+    private static boolean isWorthTcp(Answer<?> overSocket) {
+        return overSocket instanceof Answer.Unreachable<?>
+                || (overSocket instanceof Answer.Rejected<?>(var state, var _) && state.startsWith(NOT_AUTHORIZED));
+    }
+
+    private static Connection connect(Target target, String name, Properties properties) throws SQLException {
+        properties.setProperty("user", target.user());
+        properties.setProperty("connectTimeout", Integer.toString(CONNECT_LIMIT_SECONDS));
+        properties.setProperty("socketTimeout", Integer.toString(CONNECT_LIMIT_SECONDS));
+        properties.setProperty("ApplicationName", "matriarch");
+        properties.setProperty("preferQueryMode", "simple");
+        properties.setProperty("gssEncMode", "disable");
+        properties.setProperty("assumeMinServerVersion", "14");
+        properties.setProperty("tcpKeepAlive", "true");
+        properties.setProperty("sslmode", target.tls().mode().word());
+        target.tls().rootCertificate().ifPresent(file -> properties.setProperty("sslrootcert", file.toString()));
+
+        if (target.replication()) {
+            properties.setProperty("replication", "database");
+        }
+        if (!target.options().isEmpty()) {
+            properties.setProperty("options", target.options());
+        }
+        var database = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+        // The driver compares an address with those in a certificate as text, in Java's spelling.
+        var host =
+                new NodeAddress(InetAddress.ofLiteral(target.address().value()).getHostAddress());
+        var url = "jdbc:postgresql://" + host.inUrl() + ":" + target.port() + "/" + database;
+        var connection = DriverManager.getConnection(url, properties);
+        try {
+            SuperuserSession.complete(connection, target.options());
+            return connection;
+        } catch (SQLException failed) {
+            abort(connection);
+            throw failed;
+        }
+    }
+
+    private static <T> Answer<T> translated(SQLException e) {
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SocketTimeoutException) {
+                return new Answer.TimedOut<>();
+            }
+        }
+        var state = e.getSQLState();
+        var why = firstLine(e);
+        return state == null || state.startsWith("08")
+                ? new Answer.Unreachable<>(why)
+                : new Answer.Rejected<>(state, why);
+    }
+
+    static String firstLine(SQLException e) {
+        var message = e.getMessage();
+        return message == null
+                ? e.getClass().getSimpleName()
+                : message.lines().findFirst().orElse("");
+    }
+
+    /** Another server is about to be started: the connection to the last one is of no use. */
+    public void hangUp() {
+        lock.lock();
+        try {
+            forget();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Closes the connection; the next question opens another. */
+    public void forget() {
+        var kept = connection;
+        connection = null;
+        if (kept != null) {
+            abort(kept);
+        }
+    }
+
+    private static void abort(Connection connection) {
+        try {
+            connection.abort(Runnable::run);
+        } catch (SQLException alreadyBroken) {
+            // It is of no more use either way.
+        }
+    }
+
+    @Override
+    public void close() {
+        var pending = attempt;
+        if (pending != null) {
+            var unused = pending.thenAccept(Sql::abort);
+        }
+        forget();
+    }
+
+    public static boolean acceptsWrites(Connection connection) throws SQLException {
+        try (var statement = connection.createStatement();
+                var row = statement.executeQuery("SELECT NOT pg_catalog.pg_is_in_recovery()")) {
+            return row.next() && row.getBoolean(1);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.matriarch.agent.postgres.internal.server;
+
+import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A statement of a plan, and what it is for.
+ *
+ * @param object such as {@code role app}
+ */
+public record SqlStep(String object, String statement) {
+
+    /** What PostgreSQL says of an extension whose files are not there. */
+    private static final List<String> NOT_INSTALLED = List.of("0A000", "58P01");
+
+    /** The first of them by its name. */
+    private static final String TOO_OLD = "feature_not_supported";
+
+    /** A statement that fails, so that the report says why something is not as declared. */
+    public static SqlStep refusal(String object, String why) {
+        return refusal(object, "raise_exception", why);
+    }
+
+    /** The same of something that PostgreSQL has from a major version on. */
+    public static SqlStep refusal(String object, String what, int since) {
+        return refusal(object, TOO_OLD, "%s requires PostgreSQL %d or later".formatted(what, since));
+    }
+
+    private static SqlStep refusal(String object, String condition, String why) {
+        var body = "BEGIN RAISE %s USING MESSAGE = %s; END".formatted(condition, Quoting.literal(why));
+        return new SqlStep(object, "DO " + Quoting.literal(body));
+    }
+
+    /** Executes all; what fails does not keep the rest from being done. Returns what failed. */
+    public static List<Shortfall> execute(Connection connection, List<SqlStep> steps) throws SQLException {
+        return execute(connection, steps, _ -> {});
+    }
+
+    /** The same, telling {@code done} of each that has succeeded. */
+    public static List<Shortfall> execute(Connection connection, List<SqlStep> steps, Consumer<SqlStep> done)
+            throws SQLException {
+        var failures = new ArrayList<Shortfall>();
+        for (var step : steps) {
+            try (var statement = connection.createStatement()) {
+                statement.setEscapeProcessing(false);
+                statement.execute(step.statement());
+                done.accept(step);
+            } catch (SQLException e) {
+                if (connection.isClosed()) {
+                    throw e;
+                }
+                failures.add(new Shortfall(step.object() + ": " + Sql.firstLine(e), step.wantsSoftware(e)));
+            }
+        }
+        return failures;
+    }
+
+    /** The same codes stand for other refusals elsewhere, which no installation would mend. */
+    private boolean wantsSoftware(SQLException refusal) {
+        return (statement.startsWith("CREATE EXTENSION") || statement.contains(TOO_OLD))
+                && NOT_INSTALLED.contains(String.valueOf(refusal.getSQLState()));
+    }
+
+    /** The statement up to its first value, which may be a password, or up to where SQL begins that somebody else wrote. */
+    public String withoutValues() {
+        var shown = statement.split("( E)?'|\n", 2)[0].strip();
+        return shown.equals(statement) ? shown : shown + " ...";
+    }
+
+    /** Prints no statement: it may hold the verifier of a password. */
+    @Override
+    public String toString() {
+        return object;
+    }
+}

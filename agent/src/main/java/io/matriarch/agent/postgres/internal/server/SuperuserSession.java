@@ -1,0 +1,42 @@
+package io.matriarch.agent.postgres.internal.server;
+
+import io.matriarch.agent.postgres.AgentSession;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** What the agent's sessions as the superuser set in addition to {@link AgentSession#OPTIONS}. */
+public final class SuperuserSession {
+
+    /** For the superuser, whose commits never wait for standbys. Its health checks stay out of the log, and so do its password verifiers. */
+    public static final String SUPERUSER_OPTIONS = AgentSession.OPTIONS + " -c "
+            + String.join(
+                    " -c ",
+                    "synchronous_commit=local",
+                    "session_preload_libraries=",
+                    "client_min_messages=notice",
+                    "log_statement=none",
+                    "log_duration=off",
+                    "log_min_duration_statement=-1");
+
+    /** For sessions that run no SQL of users. */
+    public static final String CATALOG_ONLY = " -c search_path=pg_catalog";
+
+    private static final int FIRST_WITH_TRANSACTION_TIMEOUT = 17;
+
+    public static final String NO_LOGIN_TRIGGERS = " -c event_triggers=off";
+
+    private SuperuserSession() {}
+
+    /** Sets what an older server would refuse the login for. */
+    static void complete(Connection connection, String options) throws SQLException {
+        if (connection.getMetaData().getDatabaseMajorVersion() >= FIRST_WITH_TRANSACTION_TIMEOUT) {
+            try (var statement = connection.createStatement()) {
+                statement.execute("SET transaction_timeout = 0");
+                if (options.contains(NO_LOGIN_TRIGGERS) && !options.contains(CATALOG_ONLY)) {
+                    // Users' SQL fires their DDL triggers.
+                    statement.execute("SET event_triggers = on");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,330 @@
+package io.matriarch.agent.postgres.internal.wal;
+
+import io.matriarch.agent.postgres.AgentSession;
+import io.matriarch.agent.postgres.Fitness;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.TimelineHistory;
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.OwnerId;
+import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.agent.postgres.internal.server.ReplicationLogin;
+import io.matriarch.agent.postgres.internal.server.ServerTls;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.server.SuperuserSession;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.runtime.Ticker;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Asks a leader for its past, by the replication protocol: that knows the timeline of a promotion at once, where pg_control only
+ * follows with the next checkpoint. One connection answers all questions, for who asks may be what the first write waits for.
+ *
+ * @see <a href="https://www.postgresql.org/docs/15/protocol-replication.html">Streaming replication protocol</a>
+ */
+public final class LeaderHistory implements AutoCloseable {
+
+    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration READ = Duration.ofSeconds(30);
+
+    private final Sql sql;
+    private final Supplier<ServerSettings> settings;
+    private final ReplicationLogin login;
+
+    public LeaderHistory(
+            Upstream leader,
+            ServerTls.Client tls,
+            Supplier<ServerSettings> settings,
+            ReplicationLogin login,
+            Ticker ticker) {
+        this.settings = settings;
+        this.login = login;
+        Supplier<Sql.Target> target = () -> new Sql.Target(
+                leader.address(),
+                leader.port(),
+                Configuration.SUPERUSER,
+                settings.get().cluster().inside().replicationRole().value(),
+                login.password(settings.get()),
+                Optional.empty(),
+                AgentSession.OPTIONS + SuperuserSession.CATALOG_ONLY,
+                tls,
+                true,
+                Optional.empty(),
+                List.of());
+        sql = new Sql(target, ticker);
+    }
+
+    /** The first question of a comparison or a clone, so it also finds the password that this server accepts. */
+    public Sql.Answer<Fitness.Past> past() {
+        return login.ask(settings, () -> sql.ask(ANSWER, LeaderHistory::past));
+    }
+
+    /** Whether pg_control names the timeline that it writes, which it does from the first checkpoint after a promotion on. */
+    public Sql.Answer<Boolean> showsTimeline() {
+        return sql.ask(ANSWER, connection -> {
+            var past = past(connection);
+            try (var statement = connection.createStatement();
+                    var row = statement.executeQuery("SELECT timeline_id FROM pg_catalog.pg_control_checkpoint()")) {
+                row.next();
+                // Before 16, pg_rewind goes by the last restartpoint of a standby. In a pair, SiteProbe brings that
+                // about.
+                var isEnough = connection.getMetaData().getDatabaseMajorVersion() >= 16
+                        || !SitePair.isIn(settings.get().cluster());
+                return (past.receives() && isEnough)
+                        || row.getInt(1) == past.history().current().value();
+            }
+        });
+    }
+
+    /**
+     * What a leader still has for a standby.
+     *
+     * @param segment whether it has the WAL segment that was asked for, or has yet to write it. An older one may be left where it waits to
+     *     be archived
+     * @param slotLost whether the standby's slot keeps nothing any more, for it fell too far behind or was dropped
+     */
+    public record Kept(boolean segment, boolean slotLost) {}
+
+    /**
+     * Makes the leader keep WAL for a standby from now on. A slot that does so already stays; one that fell too far behind does not, and
+     * newer servers let nobody stream by it. One that is a standby itself keeps WAL only once somebody streams by the slot: it would do so
+     * for ever if nobody came.
+     *
+     * @param slot its name
+     */
+    public Sql.Answer<Boolean> reserve(String slot) {
+        return sql.ask(ANSWER, connection -> {
+            var keeps = keepsWal(connection, slot);
+            try (var statement = connection.createStatement()) {
+                if (keeps.isPresent() && !keeps.get()) {
+                    statement.execute("DROP_REPLICATION_SLOT " + Quoting.identifier(slot));
+                }
+                if (!keeps.orElse(false)) {
+                    statement.execute("CREATE_REPLICATION_SLOT " + Quoting.identifier(slot) + " PHYSICAL"
+                            + (isStandby(connection) ? "" : " RESERVE_WAL"));
+                }
+                return true;
+            }
+        });
+    }
+
+    private static boolean isStandby(Connection connection) throws SQLException {
+        try (var statement = connection.createStatement();
+                var row = statement.executeQuery("SELECT pg_catalog.pg_is_in_recovery()")) {
+            row.next();
+            return row.getBoolean(1);
+        }
+    }
+
+    /** Whether that slot keeps WAL, or somebody streams by it and it will; empty when there is none. */
+    private static Optional<Boolean> keepsWal(Connection connection, String slot) throws SQLException {
+        try (var statement = connection.prepareStatement("""
+                SELECT active OR coalesce(wal_status NOT IN ('unreserved', 'lost'), false)
+                FROM pg_catalog.pg_replication_slots WHERE slot_name = ?
+                """)) {
+            statement.setString(1, slot);
+            try (var row = statement.executeQuery()) {
+                return row.next() ? Optional.of(row.getBoolean(1)) : Optional.empty();
+            }
+        }
+    }
+
+    /** @param segment the name of a WAL file, without the timeline */
+    public Sql.Answer<Kept> keptFor(String slot, String segment) {
+        return sql.ask(ANSWER, connection -> {
+            try (var statement = connection.prepareStatement("""
+                    SELECT coalesce(bool_or(substr(name, 9) = ?) OR bool_and(substr(name, 9) COLLATE "C" < ?), true),
+                           NOT EXISTS (SELECT FROM pg_catalog.pg_replication_slots
+                                       WHERE slot_name = ? AND (active OR wal_status IS DISTINCT FROM 'lost'))
+                    FROM pg_catalog.pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'
+                    """)) {
+                statement.setString(1, segment);
+                statement.setString(2, segment);
+                statement.setString(3, slot);
+                try (var row = statement.executeQuery()) {
+                    row.next();
+                    return new Kept(row.getBoolean(1), row.getBoolean(2));
+                }
+            }
+        });
+    }
+
+    /**
+     * The bytes that the leader has where {@code ours} are; none when it has no such file any more.
+     *
+     * @param timeline the leader's; the file of it begins with a copy of what came before a promotion within it
+     */
+    public Sql.Answer<ByteBuffer> sameStretch(WalPiece ours, Timeline timeline) {
+        return sql.ask(ANSWER, connection -> {
+            try (var statement = connection.prepareStatement("""
+                    SELECT pg_catalog.pg_read_binary_file('pg_wal/' || name, ?, ?, true)
+                    FROM pg_catalog.pg_ls_waldir() WHERE name IN (?, ?) ORDER BY name LIMIT 1
+                    """)) {
+                statement.setLong(1, ours.offset());
+                statement.setLong(2, ours.bytes().capacity());
+                statement.setString(3, ours.file());
+                statement.setString(4, ours.fileOn(timeline));
+                try (var row = statement.executeQuery()) {
+                    var bytes = row.next() ? row.getBytes(1) : null;
+                    return bytes == null ? ByteBuffer.allocate(0) : ByteBuffer.wrap(bytes);
+                }
+            }
+        });
+    }
+
+    /**
+     * Whether commits there wait for the standby of that name: synchronous_standby_names lists it, and fewer of the listed standbys stream
+     * than a commit needs. The replication role sees no state of a WAL sender, but a slot is active only while WAL is streamed.
+     */
+    public boolean waitsFor(String applicationName) {
+        return sql.ask(ANSWER, connection -> {
+                    try (var statement = connection.prepareStatement("""
+                            SELECT strpos(names, '"' || ? || '"') > 0
+                               AND substring(names FROM '^ANY ([0-9]+)')::int >
+                                   (SELECT count(*) FROM pg_catalog.pg_stat_replication r
+                                    JOIN pg_catalog.pg_replication_slots s ON s.active_pid = r.pid
+                                    WHERE strpos(names, '"' || r.application_name || '"') > 0)
+                            FROM pg_catalog.current_setting('synchronous_standby_names') AS names
+                            """)) {
+                        statement.setString(1, applicationName);
+                        try (var row = statement.executeQuery()) {
+                            return row.next() && row.getBoolean(1);
+                        }
+                    }
+                })
+                .toOptional()
+                .orElse(false);
+    }
+
+    /** The value of a parameter; empty where the server has none of that name. */
+    public Sql.Answer<String> setting(String name) {
+        return sql.ask(ANSWER, connection -> {
+            try (var statement =
+                    connection.prepareStatement("SELECT coalesce(pg_catalog.current_setting(?, true), '')")) {
+                statement.setString(1, name);
+                try (var row = statement.executeQuery()) {
+                    row.next();
+                    return row.getString(1);
+                }
+            }
+        });
+    }
+
+    public Sql.Answer<Integer> majorVersion() {
+        return sql.ask(READ, connection -> connection.getMetaData().getDatabaseMajorVersion());
+    }
+
+    /** The locations of its tablespaces, by OID. */
+    public Sql.Answer<Map<String, Path>> tablespaces() {
+        return sql.ask(READ, connection -> {
+            var locations = new TreeMap<String, Path>();
+            try (var statement = connection.createStatement();
+                    var rows = statement.executeQuery(
+                            "SELECT oid, pg_catalog.pg_tablespace_location(oid) FROM pg_catalog.pg_tablespace")) {
+                while (rows.next()) {
+                    locations.put(rows.getString(1), Path.of(rows.getString(2)));
+                }
+            }
+            locations.values().removeIf(location -> !location.isAbsolute());
+            return locations;
+        });
+    }
+
+    /** The names in its pg_wal; none when it does not answer. */
+    public List<String> walFiles() {
+        return sql.ask(ANSWER, connection -> {
+                    var names = new ArrayList<String>();
+                    try (var statement = connection.createStatement();
+                            var rows = statement.executeQuery("SELECT name FROM pg_catalog.pg_ls_waldir()")) {
+                        while (rows.next()) {
+                            names.add(rows.getString(1));
+                        }
+                    }
+                    return List.copyOf(names);
+                })
+                .toOptional()
+                .orElse(List.of());
+    }
+
+    /** A part of a file in its pg_wal; empty when the file is gone or the leader does not answer. */
+    public Optional<byte[]> read(String walFile, long offset, int bytes) {
+        return read(walFile, offset, bytes, READ);
+    }
+
+    Optional<byte[]> read(String walFile, long offset, int bytes, Duration timeout) {
+        return sql.ask(timeout, connection -> {
+                    try (var statement =
+                            connection.prepareStatement("SELECT pg_catalog.pg_read_binary_file(?, ?, ?, true)")) {
+                        statement.setString(1, "pg_wal/" + walFile);
+                        statement.setLong(2, offset);
+                        statement.setLong(3, bytes);
+                        try (var row = statement.executeQuery()) {
+                            return Optional.ofNullable(row.next() ? row.getBytes(1) : null);
+                        }
+                    }
+                })
+                .toOptional()
+                .flatMap(part -> part);
+    }
+
+    /** The {@link OwnerId} in its data directory; empty when it does not answer. */
+    public Optional<String> ownerId(ClusterName cluster) {
+        return sql.ask(ANSWER, connection -> {
+                    try (var statement = connection.prepareStatement(
+                            "SELECT pg_catalog.pg_read_binary_file(?, 0::bigint, 100::bigint, true)")) {
+                        statement.setString(1, OwnerId.nameInData(cluster));
+                        try (var row = statement.executeQuery()) {
+                            var bytes = row.next() ? row.getBytes(1) : null;
+                            return bytes == null ? OwnerId.ORIGINAL : new String(bytes, StandardCharsets.UTF_8).strip();
+                        }
+                    }
+                })
+                .toOptional();
+    }
+
+    @Override
+    public void close() {
+        sql.close();
+    }
+
+    private static Fitness.Past past(Connection connection) throws SQLException {
+        try (var statement = connection.createStatement()) {
+            SystemIdentifier system;
+            Timeline timeline;
+            Lsn position;
+            try (var row = statement.executeQuery("IDENTIFY_SYSTEM")) {
+                row.next();
+                system = new SystemIdentifier(row.getString(1));
+                timeline = new Timeline(row.getInt(2));
+                position = Lsn.parse(row.getString(3));
+            }
+            boolean standby;
+            try (var row = statement.executeQuery("SHOW in_hot_standby")) {
+                row.next();
+                standby = row.getString(1).equals("on");
+            }
+            if (timeline.value() == 1) {
+                return new Fitness.Past(system, TimelineHistory.first(), position, standby);
+            }
+            try (var row = statement.executeQuery("TIMELINE_HISTORY " + timeline)) {
+                row.next();
+                return new Fitness.Past(system, TimelineHistory.parse(timeline, row.getString(2)), position, standby);
+            }
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.matriarch.agent.postgres.internal.wal;
+
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.TimelineHistory;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the WAL that a rewind throws away: transactions that only the old leader had. */
+public final class Quarantine {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
+
+    private static final DateTimeFormatter STAMP =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssSSS'Z'").withZone(ZoneOffset.UTC);
+
+    /** Left free on the disk beyond the copy. */
+    private static final long SPARE_BYTES = 64L * 1024 * 1024;
+
+    /** At the beginning of the name of a WAL file. */
+    public static final int TIMELINE_DIGITS = 8;
+
+    private final Path directory;
+    private final ServerFiles files;
+
+    public Quarantine(Path directory, ServerFiles files) {
+        this.directory = directory;
+        this.files = files;
+    }
+
+    public static String stamp(Instant now) {
+        return STAMP.format(now);
+    }
+
+    /** Copies the WAL from {@code fork} on, and the history of {@code timeline}; refuses when the disk has no room for it. */
+    public Outcome keepTail(Path data, Timeline timeline, Lsn fork, long segmentBytes, Instant now) {
+        try {
+            var tail = tail(data.resolve("pg_wal"), timeline, fork, segmentBytes);
+            files.directory(directory);
+            var needed = tail.size() * segmentBytes + SPARE_BYTES;
+            var free = Files.getFileStore(directory).getUsableSpace();
+            if (free < needed) {
+                return new Outcome.Failed("not enough disk space to quarantine the diverged WAL: " + needed
+                        + " bytes needed, " + free + " free in " + directory);
+            }
+            var kept = placeOf(timeline, now);
+            files.directory(kept);
+            for (var segment : tail) {
+                var copy = kept.resolve(segment.getFileName().toString());
+                Files.copy(segment, copy);
+                ServerFiles.sync(copy);
+            }
+            ServerFiles.sync(kept);
+            return new Outcome.Done();
+        } catch (IOException e) {
+            return new Outcome.Failed("cannot quarantine the diverged WAL: " + e.getMessage());
+        }
+    }
+
+    /** The directory that {@link #keepTail} makes at that time. */
+    public Path placeOf(Timeline timeline, Instant now) {
+        return directory.resolve(stamp(now) + "-tl" + timeline);
+    }
+
+    /** Deletes what was put here before that time; anything with another name stays. */
+    public void deleteBefore(Instant time) {
+        try (var entries = Files.newDirectoryStream(directory, "[0-9]*T[0-9]*Z-tl*")) {
+            for (var kept : entries) {
+                if (kept.getFileName().toString().compareTo(stamp(time)) < 0) {
+                    LOG.info("deleting the quarantined WAL in {}: it is older than pg_quarantine_retention", kept);
+                    files.deleteTree(kept);
+                }
+            }
+        } catch (NoSuchFileException nothingWasKept) {
+            // There was no rewind yet.
+        } catch (IOException e) {
+            LOG.warn("cannot delete old quarantined WAL: {}", e.toString());
+        }
+    }
+
+    private static List<Path> tail(Path wal, Timeline timeline, Lsn fork, long segmentBytes) throws IOException {
+        var first = segmentName(timeline, fork, segmentBytes).substring(TIMELINE_DIGITS);
+        var history = TimelineHistory.fileName(timeline);
+        var tail = new ArrayList<Path>();
+        try (Stream<Path> entries = Files.list(wal)) {
+            for (var entry : entries.sorted().toList()) {
+                var name = entry.getFileName().toString();
+                var isSegment = name.matches("[0-9A-F]{24}(\\.partial)?");
+                if (name.equals(history)
+                        || (isSegment && name.substring(TIMELINE_DIGITS).compareTo(first) >= 0)) {
+                    tail.add(entry);
+                }
+            }
+        }
+        return tail;
+    }
+
+    /** The name of the WAL file that holds a position. */
+    public static String segmentName(Timeline timeline, Lsn position, long segmentBytes) {
+        var segment = Long.divideUnsigned(position.value(), segmentBytes);
+        var perId = 0x1_0000_0000L / segmentBytes;
+        return "%08X%08X%08X".formatted(timeline.value(), segment / perId, segment % perId);
+    }
+}

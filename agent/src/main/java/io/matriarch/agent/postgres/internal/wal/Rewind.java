@@ -1,0 +1,108 @@
+package io.matriarch.agent.postgres.internal.wal;
+
+import io.matriarch.agent.postgres.Commands;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.server.Durations;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
+import io.matriarch.agent.postgres.internal.server.Programs;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * pg_rewind, with a marker beside the data directory that stays when it was interrupted: such a directory is no longer of use.
+ *
+ * @see <a href="https://www.postgresql.org/docs/15/app-pgrewind.html">pg_rewind</a>
+ */
+public final class Rewind {
+
+    /** How long it may go without using a processor or a disk. */
+    private static final Duration LONGEST_IDLE = Duration.ofMinutes(10);
+
+    private static final List<String> SOURCE_UNREACHABLE =
+            List.of("connection to server", "server closed the connection", "could not receive data from server");
+
+    private final ProgramRunner commands;
+    private final ServerFiles files;
+    private final Path data;
+    private final Path marker;
+
+    public Rewind(ProgramRunner commands, ServerFiles files, Path data) {
+        this.commands = commands;
+        this.files = files;
+        this.data = data;
+        this.marker = data.resolveSibling(data.getFileName() + ".rewinding");
+    }
+
+    public boolean wasInterrupted() {
+        return Files.exists(marker);
+    }
+
+    /** Forgets an interruption, because the directory was replaced. */
+    public void forget() throws IOException {
+        Files.deleteIfExists(marker);
+    }
+
+    /**
+     * TimedOut, and the data directory as it was, where the leader became unreachable before anything was changed.
+     *
+     * @param connection to a database of the leader, in libpq's form, without a password
+     * @param restores whether the target has a restore_command for WAL that it has removed
+     */
+    public Outcome from(String connection, Programs programs, boolean restores) {
+        try {
+            files.write(marker, "pg_rewind works on " + data + "\n");
+            // Crash recovery comes first, in a single-user server, and that refuses to be a standby.
+            Files.deleteIfExists(data.resolve("standby.signal"));
+            Files.deleteIfExists(data.resolve("recovery.signal"));
+            var words = new ArrayList<>(List.of(
+                    programs.of("pg_rewind").toString(),
+                    "--target-pgdata=" + data,
+                    "--source-server=" + connection,
+                    "--progress"));
+            if (restores) {
+                words.add("--restore-target-wal");
+            }
+            return switch (commands.runWhileActive(words, LONGEST_IDLE, _ -> {})) {
+                case Commands.Ran.Exited exited -> ended(exited);
+                case Commands.Ran.TimedOut(var program) ->
+                    new Outcome.TimedOut(program + " made no progress for " + Durations.text(LONGEST_IDLE));
+                case Commands.Ran.NotStarted(var why) -> {
+                    forget();
+                    yield new Outcome.Failed(why);
+                }
+            };
+        } catch (IOException e) {
+            return new Outcome.Failed("pg_rewind: " + e.getMessage());
+        }
+    }
+
+    private Outcome ended(Commands.Ran.Exited exited) throws IOException {
+        var said = exited.output() + "\n" + exited.errors();
+        if (exited.succeeded() || !hasTouchedAnything(said)) {
+            forget();
+        }
+        if (exited.succeeded()) {
+            return new Outcome.Done();
+        }
+        var repeatable =
+                !hasTouchedAnything(said) && SOURCE_UNREACHABLE.stream().anyMatch(said::contains);
+        return repeatable ? new Outcome.TimedOut(lastLines(said)) : new Outcome.Failed(lastLines(said));
+    }
+
+    /** Before it says how much it has to copy, it only reads. */
+    static boolean hasTouchedAnything(String said) {
+        return said.contains("need to copy");
+    }
+
+    private static String lastLines(String said) {
+        var lines = said.lines()
+                .filter(line -> line.startsWith("pg_rewind: ") && !line.contains(" kB ("))
+                .toList();
+        return String.join("; ", lines.subList(Math.max(0, lines.size() - 5), lines.size()));
+    }
+}

@@ -1,0 +1,45 @@
+package io.matriarch.agent.postgres.internal.wal;
+
+import io.matriarch.agent.postgres.internal.server.ControlFile;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.WalPosition;
+import java.util.Optional;
+
+/**
+ * The WAL of a data directory as its next recovery would find it.
+ *
+ * @param labeled whether it is a base backup or was rewound, and has not been started since; the rest of its WAL is still to come then
+ * @param run the readable records from {@code start}, where recovery begins
+ * @param last the end of the last whole record, which can lie beyond unreadable ones
+ * @param lost the position that the server has reported, if {@code last} falls short of it
+ */
+public record WalSurvey(
+        ControlFile control, boolean labeled, Lsn start, WalRecords.Run run, Lsn last, Optional<WalPosition> lost) {
+
+    /** How far its WAL and its data files are known to go. */
+    public Lsn end() {
+        return labeled
+                ? last
+                : last.max(control.checkpoint()).max(control.recoveryEnd().orElse(Lsn.ZERO));
+    }
+
+    /** Whether WAL from another server can complete it. A primary's data files may hold changes from any part of the WAL that it has lost. */
+    public boolean wasStandby() {
+        return labeled || control.wasStandby();
+    }
+
+    /** Where recovery would end; empty if not even the last checkpoint can be read. */
+    public Optional<Lsn> readable() {
+        return Optional.of(run.end()).filter(end -> !(labeled ? start : control.checkpoint()).isAtLeast(end));
+    }
+
+    /** What is wrong with it, for people. */
+    public Optional<String> damage() {
+        if (readable().isEmpty()) {
+            return Optional.of("the WAL of its last checkpoint is unreadable at " + run.end());
+        }
+        return lost.map(WalPosition::toString)
+                .or(() -> Optional.of(end()).filter(end -> !run.covers(end)).map(Lsn::toString))
+                .map(had -> "WAL is readable only up to %s, but it had reached %s".formatted(run.end(), had));
+    }
+}

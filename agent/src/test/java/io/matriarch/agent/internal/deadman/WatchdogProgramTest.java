@@ -1,0 +1,227 @@
+package io.matriarch.agent.internal.deadman;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.AgentProcesses;
+import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.deadman.Wire;
+import io.matriarch.agent.postgres.Processes;
+import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.runtime.Pause;
+import io.matriarch.runtime.Ticker;
+import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The native watchdog process and the one in a JVM behave alike. Shells stand in for PostgreSQL, which {@link io.matriarch.agent.DeadmanIT} has. */
+@Timeout(120)
+class WatchdogProgramTest {
+
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    enum Program {
+        NATIVE,
+        JVM
+    }
+
+    private final Path agent;
+    private final Path data;
+    private final DeadmanProcess watchdog;
+    private final List<Process> started = new ArrayList<>();
+
+    WatchdogProgramTest(@TempDir Path home) throws IOException {
+        agent = Files.createDirectory(home.resolve("agent"));
+        data = Files.createDirectory(home.resolve("volume")).toRealPath();
+        watchdog =
+                new DeadmanProcess(agent.resolve("deadman.sock"), Files.createSymbolicLink(home.resolve("data"), data));
+    }
+
+    @AfterEach
+    void end() {
+        watchdog.endAll(new Waiting(Ticker.system(), Pause.real()));
+        Processes.in(data).forEach(left -> ProcessHandle.of(left.pid()).ifPresent(ProcessHandle::destroyForcibly));
+        started.forEach(Process::destroyForcibly);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void killsEveryProcessInTheDataDirectoryAfterTheDeadlineAndNoOther(Program program) throws IOException {
+        var server = shell(data, "trap '' QUIT; sleep 300 & sleep 300 & wait");
+        var neighbor = shell(agent, "exec sleep 300");
+        Eventually.within(LIMIT, () -> Processes.in(data).size() == 3);
+        start(program);
+        long deadline;
+        try (var wire = connect()) {
+            deadline = System.nanoTime() + Duration.ofMillis(300).toNanos();
+            order(wire, 1, new Vigil.Guard(deadline));
+        }
+
+        Eventually.within(LIMIT, () -> !server.isAlive());
+        assertThat(System.nanoTime() - deadline).isPositive();
+        Eventually.within(LIMIT, () -> Processes.in(data).isEmpty() && !Files.exists(watchdog.socket()));
+        assertThat(neighbor.isAlive()).isTrue();
+        assertThat(agent.resolve("deadman.log")).content().contains("killed PostgreSQL");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void killsAStoppedServerAndOneThatStartsAfterTheDeadline(Program program) throws IOException {
+        var stopped = shell(data, "exec sleep 300");
+        AgentProcesses.Agent.signal(stopped.pid(), "STOP");
+        start(program);
+        try (var wire = connect()) {
+            order(wire, 1, new Vigil.Guard(System.nanoTime()));
+            Eventually.within(LIMIT, () -> !stopped.isAlive());
+
+            var late = shell(data, "exec sleep 300");
+            Eventually.within(LIMIT, () -> !late.isAlive());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void takesNoOrderFromAnAgentThatWasReplaced(Program program) throws IOException {
+        start(program);
+        var guard = new Vigil.Guard(System.nanoTime() + Duration.ofHours(1).toNanos());
+        try (var old = connect();
+                var next = connect()) {
+            order(next, 1, guard);
+            old.say(new Wire.Order(7, new Vigil.Rest()));
+
+            assertThat(old.order()).isEmpty();
+            assertThat(vigil()).isEqualTo(guard);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void keepsItsDeadlineWhenItIsSentNonsense(Program program) throws IOException {
+        start(program);
+        var guard = new Vigil.Guard(System.nanoTime() + Duration.ofHours(1).toNanos());
+        try (var wire = connect()) {
+            order(wire, 1, guard);
+        }
+        for (var line : List.of("", "rest", "2 guard", "2 guard 1x", "2 guard 99999999999999999999", "9".repeat(150))) {
+            try (var channel = open();
+                    var wire = new Wire(channel)) {
+                assertThat(wire.greeting()).isPresent();
+                channel.write(ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.US_ASCII)));
+                assertThat(isAcknowledged(wire)).as(line).isFalse();
+            }
+            assertThat(vigil()).isEqualTo(guard);
+        }
+    }
+
+    @Test
+    void aDamagedProgramIsReplacedBeforeItIsRun() throws IOException {
+        var program = Path.of(WatchdogProgram.command(agent).getFirst());
+        assertThat(program).hasParent(agent);
+        var sound = Files.readAllBytes(program);
+        Files.write(program, new byte[sound.length]);
+
+        assertThat(WatchdogProgram.command(agent)).first().isEqualTo(program.toString());
+        assertThat(program).hasBinaryContent(sound);
+    }
+
+    @Test
+    void aScanThatRunsOutOfMemoryIsRepeated() throws Exception {
+        Files.writeString(agent.resolve("fail.c"), """
+                #include <errno.h>
+                #include <sys/syscall.h>
+                #include <unistd.h>
+                ssize_t readlinkat(int at, const char *link, char *to, size_t size) {
+                    static int calls;
+                    errno = ENOMEM;
+                    return calls++ < 50000 ? -1 : syscall(SYS_readlinkat, at, link, to, size);
+                }
+                """);
+        assertThat(new ProcessBuilder("gcc", "-shared", "-fPIC", "-o", "fail.so", "fail.c")
+                        .directory(agent.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+        var server = shell(data, "exec sleep 300");
+        var command = new ArrayList<>(WatchdogProgram.command(agent));
+        command.addAll(
+                List.of(watchdog.socket().toString(), data.toString(), new Vigil.Guard(System.nanoTime()).line()));
+        var failing = new ProcessBuilder(command);
+        failing.environment().put("LD_PRELOAD", agent.resolve("fail.so").toString());
+        started.add(failing.start());
+
+        Eventually.within(LIMIT, () -> !server.isAlive());
+    }
+
+    private void start(Program program) throws IOException {
+        if (program == Program.JVM) {
+            // The native one cannot be installed over this.
+            Files.createDirectories(agent.resolve("watchdog/obstacle"));
+        }
+        assertThat(WatchdogProgram.command(agent).getFirst()).endsWith(program == Program.JVM ? "/java" : "/watchdog");
+        // With a deadline, so that it does not exit between two connections.
+        watchdog.start(new Vigil.Guard(System.nanoTime() + Duration.ofHours(2).toNanos()).line());
+        Eventually.within(LIMIT, () -> {
+            try (var _ = connect()) {
+                return true;
+            } catch (IOException notYet) {
+                return false;
+            }
+        });
+    }
+
+    /** In a session of its own, because a process with a terminal is spared. */
+    private Process shell(Path directory, String script) throws IOException {
+        var shell = new ProcessBuilder("setsid", "sh", "-c", script)
+                .directory(directory.toFile())
+                .start();
+        started.add(shell);
+        Eventually.within(
+                LIMIT,
+                () -> Processes.alive(shell.pid())
+                        .filter(stat -> stat.command().equals("setsid"))
+                        .isEmpty());
+        return shell;
+    }
+
+    private SocketChannel open() throws IOException {
+        return SocketChannel.open(UnixDomainSocketAddress.of(watchdog.socket()));
+    }
+
+    private Wire connect() throws IOException {
+        var wire = new Wire(open());
+        assertThat(wire.greeting()).isPresent();
+        return wire;
+    }
+
+    private Vigil vigil() throws IOException {
+        try (var wire = new Wire(open())) {
+            return wire.greeting().orElseThrow().vigil();
+        }
+    }
+
+    private static void order(Wire wire, long number, Vigil vigil) throws IOException {
+        wire.say(new Wire.Order(number, vigil));
+        assertThat(wire.order()).contains(new Wire.Order(number, vigil));
+    }
+
+    private static boolean isAcknowledged(Wire wire) {
+        try {
+            return wire.order().isPresent();
+        } catch (IOException reset) {
+            return false;
+        }
+    }
+}

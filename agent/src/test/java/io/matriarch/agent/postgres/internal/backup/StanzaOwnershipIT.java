@@ -1,0 +1,397 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.Backrest;
+import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.internal.server.OwnerId;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.backup.Retention;
+import io.matriarch.protocol.spec.BackupOptions;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.runtime.Ticker;
+import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Real clusters of one name around one repository. */
+class StanzaOwnershipIT {
+
+    private static final Origin PITR =
+            new Origin(new ClusterName("pg-herd"), Restoration.to(new RecoveryTarget.EndOfBackup()));
+
+    private final List<Herd> herds = new ArrayList<>();
+    private final ServerFiles files = new ServerFiles(Herd.account());
+
+    @SuppressWarnings("NullAway.Init")
+    private Path shared;
+
+    @BeforeEach
+    void createTheRepository() throws IOException {
+        shared = Files.createTempDirectory("repositories-");
+        Herd.account().own(shared);
+    }
+
+    @AfterEach
+    void stopAll() throws IOException {
+        herds.forEach(Herd::close);
+        files.deleteTree(shared);
+    }
+
+    @Test
+    void aCopyChangesNothingUntilItTakesTheStanzaOverAndThenTheFormerOwnerStops() throws IOException {
+        var production = production(1);
+        var label = backups("first").getFirst();
+        var untouched = contents("first");
+
+        var copy = copy(1, repository("first", 1), PITR).member(1);
+        archiveSegment(copy);
+        assertThat(look(copy).unarchived()).contains(true);
+        assertThat(look(copy).trouble().orElseThrow()).contains("matriarch take-over pg-herd");
+        assertThat(backUp(copy)).asString().contains("belongs to another cluster");
+        archiveSegment(copy);
+        assertThat(contents("first")).isEqualTo(untouched);
+
+        Herd.assertDone(backrest(copy).takeOver(copy.settings(), _ -> {}));
+        assertThat(backups("first")).as("a takeover expires nothing").hasSize(2).contains(label);
+        assertThat(look(copy).unarchived()).isEmpty();
+        assertThat(isStored("first", archiveSegment(copy))).isTrue();
+
+        assertThat(backUp(production)).asString().contains("belongs to another cluster");
+        assertThat(isStored("first", archiveSegment(production))).isFalse();
+        assertThat(look(production).unarchived()).contains(true);
+
+        Herd.assertDone(backrest(production).takeOver(production.settings(), _ -> {}));
+        assertThat(look(production).unarchived()).isEmpty();
+        assertThat(look(copy).unarchived()).contains(true);
+    }
+
+    /** The backup and the restored data directory are production's, and have no trace of the copy. */
+    @Test
+    void aCopyStaysOneAfterACloneFromTheBackupAndARestore() throws IOException {
+        production(1);
+        var untouched = contents("first");
+        var herd = copy(2, repository("first", 1), PITR);
+        var standby = herd.declare(2, Map.of("pg_clone_from", "backup"));
+        Herd.assertDone(standby.server().cloneFrom(herd.member(1).asUpstream(), _ -> {}));
+        assertThat(standby.home().data().resolve("backup_label")).content().contains("pgBackRest");
+        assertThat(id(standby)).isEqualTo(id(herd.member(1))).isNotEqualTo(OwnerId.ORIGINAL);
+
+        var primary = herd.member(1);
+        var restore = new OperationId("restore");
+        var first = new Restoration(
+                new RecoveryTarget.EndOfBackup(), Optional.empty(), Optional.of(new Timeline(1)), false);
+        Herd.assertDone(backrest(primary).restore(primary.settings(), restore, first, _ -> {}));
+        Herd.assertDone(primary.server().stop(Herd.LIMIT));
+        Herd.assertDone(primary.server().takeRestored(restore));
+        Herd.assertDone(primary.server().startPrimary());
+        Herd.awaitState(primary, ServerState.RUNNING);
+        archiveSegment(primary);
+
+        assertThat(look(primary).unarchived()).contains(true);
+        assertThat(contents("first")).isEqualTo(untouched);
+    }
+
+    @Test
+    void theNextPrimaryOfARecoveredClusterArchivesFromItsPromotionOn() throws IOException {
+        Herd.assertDone(production(2).server().kill());
+        var herd = copy(2, repository("first", 2), PITR);
+        Herd.assertDone(backrest(herd.member(1)).takeOver(herd.member(1).settings(), _ -> {}));
+        herd.join(2, 1);
+        var next = herd.member(2);
+        backrest(next).look(next.settings(), false);
+
+        Herd.assertDone(herd.member(1).server().kill());
+        Herd.assertDone(next.server().promote(Duration.ofSeconds(10)));
+
+        assertThat(isStored("first", archiveSegment(next))).isTrue();
+        assertThat(look(next).trouble()).isEmpty();
+    }
+
+    @Test
+    void aCopyUsesASecondRepositoryOfItsOwnUnlessArchivingIsOff() throws IOException {
+        production(1);
+        var untouched = contents("first");
+        var off = new Origin(PITR.cluster(), PITR.restoration(), Optional.of(false));
+        var silent = copy(1, withSecond("unused"), off).member(1);
+        assertThat(look(silent).trouble().orElseThrow()).contains("pg_pitr.archive: false");
+        assertThat(backUp(silent)).asString().contains("pg_pitr.archive: false");
+        archiveSegment(silent);
+        assertThat(shared.resolve("unused")).doesNotExist();
+
+        var copy = copy(1, withSecond("own"), PITR).member(1);
+        assertThat(look(copy).unarchived()).isEmpty();
+        assertThat(backUp(copy))
+                .asString()
+                .contains("repository 1: the repository belongs to another cluster", "repository 2: completed");
+        assertThat(isStored("own", archiveSegment(copy))).isTrue();
+        assertThat(contents("first")).isEqualTo(untouched);
+    }
+
+    @Test
+    void anOlderInventoryDoesNotTurnArchivingOffAgain() throws IOException {
+        production(1);
+        var off = new Origin(PITR.cluster(), PITR.restoration(), Optional.of(false));
+        var recovered = copy(1, repository("first", 1), off).member(1);
+        var created = recovered.settings();
+        var lifted = withInterior(
+                created, new Interior(List.of(), List.of(), Optional.empty(), Optional.of(PITR)), Optional.empty());
+        Herd.assertDone(recovered.server().reconfigure(lifted));
+        Herd.assertDone(backrest(recovered).takeOver(lifted, _ -> {}));
+
+        Herd.assertDone(recovered.server().reconfigure(created));
+
+        assertThat(isStored("first", archiveSegment(recovered))).isTrue();
+        assertThat(look(recovered).trouble()).isEmpty();
+    }
+
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void archivingGoesOnAtOnceWhenTheAsynchronousProcessIsKilled() throws Exception {
+        var primary = production(1);
+        archiveSegment(primary);
+        // A lock file makes the next push asynchronous, and a pipe in place of archive.info keeps it waiting.
+        var locks = new BackrestFiles(primary.home()).directory().resolve("lock");
+        files.directory(locks);
+        files.directory(locks.resolve("1"));
+        files.write(locks.resolve("1/other.lock"), "");
+        var info = shared.resolve("first/archive/pg-herd/archive.info");
+        var saved = Files.move(info, info.resolveSibling("saved"));
+        assertThat(new ProcessBuilder("mkfifo", "-m", "666", info.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        primary.execute("SELECT txid_current()");
+        primary.execute("SELECT pg_switch_wal()");
+        var pipe = Files.newOutputStream(info);
+        try (pipe) {
+            Files.move(saved, info, StandardCopyOption.REPLACE_EXISTING);
+            new AsyncArchiver(primary.home()).kill();
+
+            assertThat(isStored("first", archiveSegment(primary))).isTrue();
+        }
+    }
+
+    @Test
+    void aCopyDoesNotClaimAStanzaWhoseVolumeIsNotMounted() throws IOException {
+        Herd.assertDone(production(1).server().kill());
+        var copy = copy(1, repository("first", 1), PITR).member(1);
+        assertThat(look(copy).unarchived()).contains(true);
+
+        Files.move(shared.resolve("first"), shared.resolve("unmounted"));
+        assertThat(look(copy).unarchived()).contains(true);
+        files.deleteTree(shared.resolve("first"));
+        Files.move(shared.resolve("unmounted"), shared.resolve("first"));
+
+        assertThat(isStored("first", archiveSegment(copy))).isFalse();
+    }
+
+    @Test
+    void aClusterThatReplacesACopyDoesNotContinueTheStanzaOfItsSource() throws IOException {
+        var system = production(1).report().system();
+        var untouched = contents("first");
+        var host = copy(1, repository("first", 1), PITR).member(1);
+        Herd.assertDone(host.server().stop(Herd.LIMIT));
+        Herd.assertDone(host.server().deleteData());
+
+        var rebuilt = rebuild(host, system);
+
+        assertThat(look(rebuilt).unarchived()).contains(true);
+        assertThat(contents("first")).isEqualTo(untouched);
+    }
+
+    @Test
+    void aStandbyClusterIsACopyEvenOnTheHostOfARemovedOriginal() throws IOException {
+        var production = production(1);
+        var herd = herd(1, declared(repository("first", 1)));
+        var standby = herd.member(1);
+        herd.bootstrap(1);
+        Herd.assertDone(standby.server().stop(Herd.LIMIT));
+        Herd.assertDone(standby.server().deleteData());
+        var upstream = production.asUpstream();
+        var foreign = new Upstream("upstream", production.settings().address(), upstream.port());
+
+        Herd.assertDone(standby.server().cloneFrom(foreign, _ -> {}));
+
+        assertThat(id(standby)).isNotEqualTo(id(production));
+    }
+
+    /** A rebuilt cluster is another system in the same stanza, as an upgraded one is. */
+    @Test
+    void theFirstTwoFullBackupsOfANewSystemExpireNothing() throws IOException {
+        var host = production(1);
+        var before = backups("first");
+        var system = host.report().system();
+        Herd.assertDone(host.server().stop(Herd.LIMIT));
+        Herd.assertDone(host.server().deleteData());
+        var rebuilt = rebuild(host, system);
+
+        Herd.assertDone(backUp(rebuilt));
+        Herd.assertDone(backUp(rebuilt));
+        assertThat(backups("first")).hasSize(3).containsAll(before);
+
+        Herd.assertDone(backUp(rebuilt));
+        assertThat(backups("first")).hasSize(1).doesNotContainAnyElementsOf(before);
+    }
+
+    @Test
+    void nothingExpiresWithoutARetention() throws IOException {
+        var primary = production(Retention.UNLIMITED);
+
+        Herd.assertDone(backUp(primary));
+        Herd.assertDone(backUp(primary));
+
+        assertThat(backups("first")).hasSize(3);
+    }
+
+    /** With one full backup, and nothing left to archive. */
+    private Herd.Animal production(int retainedFull) {
+        var herd = herd(1, declared(repository("first", retainedFull)));
+        herd.bootstrap(1);
+        var primary = herd.member(1);
+        Herd.assertDone(backUp(primary));
+        archiveSegment(primary);
+        return primary;
+    }
+
+    private Herd copy(int size, BackupSpec backups, Origin origin) {
+        var herd = herd(
+                size,
+                declared(backups)
+                        .withInterior(new Interior(List.of(), List.of(), Optional.empty(), Optional.of(origin))));
+        herd.bootstrap(1);
+        return herd;
+    }
+
+    /** An empty cluster on that host, after the data of {@code former} were deleted. */
+    private static Herd.Animal rebuild(
+            Herd.Animal host,
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<SystemIdentifier> former) {
+        var settings = withInterior(host.settings(), Interior.NONE, former);
+        var rebuilt = new Herd.Animal(host.server(), settings, host.home());
+        Herd.assertDone(host.server().reconfigure(settings));
+        Herd.assertDone(host.server().initialize(_ -> {}));
+        Herd.assertDone(host.server().startPrimary());
+        Herd.awaitState(rebuilt, ServerState.RUNNING);
+        Herd.assertDone(host.server().converge());
+        return rebuilt;
+    }
+
+    private static ServerSettings withInterior(
+            ServerSettings old,
+            Interior interior,
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<SystemIdentifier> former) {
+        return new ServerSettings(
+                old.instance(),
+                old.address(),
+                old.cluster().withInterior(interior),
+                old.members(),
+                old.postgresPassword(),
+                old.replicationPassword(),
+                old.rolePasswords(),
+                old.backupSecrets(),
+                old.baselines(),
+                former);
+    }
+
+    private Herd herd(int size, ClusterSettings declared) {
+        herds.add(Herd.of(size, "", declared, new TreeMap<>()));
+        return herds.getLast();
+    }
+
+    private static ClusterSettings declared(BackupSpec backups) {
+        return ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(Optional.of(backups)));
+    }
+
+    private BackupSpec repository(String name, int retainedFull) {
+        return new BackupSpec(Optional.of(shared.resolve(name).toString()), retainedFull, false);
+    }
+
+    private BackupSpec withSecond(String name) {
+        return repository("first", 1)
+                .with(BackupOptions.NONE.withSecond(
+                        Map.of("path", shared.resolve(name).toString(), "retention-full", "1")));
+    }
+
+    private String id(Herd.Animal member) throws IOException {
+        return new OwnerId(member.home(), files).read().orElseThrow();
+    }
+
+    private static Backrest backrest(Herd.Animal member) {
+        return new Backrest(member.home(), Herd.account(), Ticker.system());
+    }
+
+    private static ArchiveReport look(Herd.Animal primary) {
+        return backrest(primary).look(primary.settings(), true);
+    }
+
+    private static Outcome backUp(Herd.Animal primary) {
+        return backrest(primary).take(primary.settings(), BackupType.FULL, _ -> {});
+    }
+
+    /** Returns once PostgreSQL may remove the segment, whether or not it was stored. */
+    private static String archiveSegment(Herd.Animal primary) {
+        primary.execute("SELECT txid_current()");
+        var name = primary.query("SELECT pg_walfile_name(pg_switch_wal())");
+        Eventually.asserting(
+                Herd.LIMIT,
+                () -> assertThat(primary.home().data().resolve("pg_wal/archive_status/" + name + ".ready"))
+                        .doesNotExist());
+        Eventually.asserting(
+                Herd.LIMIT,
+                () -> assertThat(primary.query("SELECT last_archived_wal FROM pg_stat_archiver"))
+                        .startsWith(name));
+        return name;
+    }
+
+    private boolean isStored(String repository, String segment) throws IOException {
+        return contents(repository).stream().anyMatch(file -> file.contains("/" + segment + "-"));
+    }
+
+    private List<String> backups(String repository) throws IOException {
+        try (var entries = Files.list(shared.resolve(repository + "/backup/pg-herd"))) {
+            return entries.map(entry -> entry.getFileName().toString())
+                    .filter(name -> name.endsWith("F"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** Every file and directory, with the time of its last change. */
+    private List<String> contents(String repository) throws IOException {
+        try (var tree = Files.walk(shared.resolve(repository))) {
+            return tree.map(path -> path + " " + path.toFile().lastModified())
+                    .sorted()
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.matriarch.agent.postgres.internal.slot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.internal.server.SqlStep;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+
+final class MemberSlotsIT {
+
+    @Test
+    void theSlotOfARemovedMemberIsDroppedAndAUsersOfTheSameFormStays() throws SQLException {
+        try (var herd = Herd.of(3)) {
+            herd.bootstrap(1);
+            herd.join(2, 1);
+            for (var seq = 1; seq <= 2; seq++) {
+                var member = herd.member(seq);
+                member.execute("SELECT pg_create_physical_replication_slot('pg_herd_2024', true)");
+                Herd.assertDone(member.server().converge());
+                assertThat(slots(member)).contains("pg_herd_2024", "pg_herd_3");
+
+                convergeWithoutTheThird(member, seq == 1);
+                assertThat(slots(member)).contains("pg_herd_2024").doesNotContain("pg_herd_3");
+
+                member.execute("SELECT pg_create_physical_replication_slot('pg_herd_3', true)");
+                convergeWithoutTheThird(member, seq == 1);
+                assertThat(slots(member)).contains("pg_herd_3");
+            }
+        }
+    }
+
+    private static String slots(Herd.Animal member) {
+        return member.query("SELECT string_agg(slot_name, ' ') FROM pg_replication_slots");
+    }
+
+    private static void convergeWithoutTheThird(Herd.Animal member, boolean primary) throws SQLException {
+        var all = member.settings();
+        var two = new ServerSettings(
+                all.instance(),
+                all.address(),
+                all.cluster(),
+                all.members().subList(0, 2),
+                all.postgresPassword(),
+                all.replicationPassword(),
+                all.rolePasswords());
+        try (var connection = member.superuser()) {
+            assertThat(SqlStep.execute(connection, SlotConvergence.plan(connection, two, primary)))
+                    .isEmpty();
+        }
+    }
+}

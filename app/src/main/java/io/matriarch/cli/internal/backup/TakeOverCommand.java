@@ -1,0 +1,74 @@
+package io.matriarch.cli.internal.backup;
+
+import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.operation.OperationCommand;
+import io.matriarch.cli.internal.shell.DestroysText;
+import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.NoBody;
+import io.matriarch.http.wire.internal.StanzaTakeoverPlanBody;
+import io.matriarch.protocol.id.ClusterName;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "take-over",
+        description = "Make a recovered cluster the owner of its backup repositories.",
+        footer = {
+            "",
+            "A cluster that was created with pg_pitr writes nothing to the stanza of its source. If the source is gone for good, this command starts WAL archiving and takes a full backup. Recent WAL in the repository means that the source may still be running; it would stop archiving.",
+            "",
+            "Examples:",
+            "  matriarch take-over pg-test --dry-run",
+            "  matriarch take-over pg-test"
+        })
+public final class TakeOverCommand extends OperationCommand {
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private ClusterName cluster;
+
+    @Option(
+            names = "--dry-run",
+            description = "Only show the age of the newest WAL in each repository, and the backups that would expire.")
+    private boolean dryRun;
+
+    public TakeOverCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public ClusterName cluster() {
+        return cluster;
+    }
+
+    @Override
+    public Duration patience() {
+        return Duration.ofHours(24);
+    }
+
+    @Override
+    public boolean previews(ServerClient server) {
+        var plan = server.get(path() + "/plan", StanzaTakeoverPlanBody.class);
+        if (dryRun) {
+            shell().say("dry run: %s would take its repositories over; any other cluster would stop archiving there"
+                    .formatted(cluster));
+            plan.repositories().forEach(sentence -> shell().say("  " + sentence));
+        }
+        DestroysText.lines(Optional.of(plan.destroys())).forEach(shell()::say);
+        return dryRun;
+    }
+
+    @Override
+    public AnswerBody begin(ServerClient server) {
+        return server.post(path(), new NoBody(), AnswerBody.class);
+    }
+
+    private String path() {
+        return Paths.cluster(cluster) + "/take-over";
+    }
+}

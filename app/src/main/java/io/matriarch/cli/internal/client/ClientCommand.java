@@ -1,0 +1,38 @@
+package io.matriarch.cli.internal.client;
+
+import io.matriarch.cli.internal.shell.Shell;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Option;
+
+/** What all commands that ask the server have in common. */
+public abstract class ClientCommand implements Callable<Integer> {
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
+    @SuppressWarnings("UnusedVariable") // picocli looks at it
+    private boolean help;
+
+    private final Shell shell;
+
+    public ClientCommand(Shell shell) {
+        this.shell = shell;
+    }
+
+    public Shell shell() {
+        return shell;
+    }
+
+    @Override
+    public final Integer call() {
+        return run(client());
+    }
+
+    ServerClient client() {
+        return ServerClient.of(shell);
+    }
+
+    /** Carries it out and says what to exit with. */
+    public abstract int run(ServerClient server);
+}

@@ -1,0 +1,75 @@
+package io.matriarch.cli.internal.failover;
+
+import io.matriarch.cli.internal.client.ChangeCommand;
+import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.operation.OperationStory;
+import io.matriarch.cli.internal.shell.ExitCode;
+import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.ClusterBody;
+import io.matriarch.http.wire.PauseRequest;
+import io.matriarch.http.wire.RowBody;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.id.ClusterName;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "pause",
+        description = "Suspend automatic failover until resume.",
+        footer = {"", "Examples:", "  matriarch pause pg-test", "  matriarch pause pg-test --hands-off"})
+public final class PauseCommand extends ChangeCommand {
+
+    private static final Duration CONFIRMATION = Duration.ofSeconds(30);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private ClusterName cluster;
+
+    @Option(
+            names = "--hands-off",
+            description =
+                    "Also stop the agents from starting or reconfiguring PostgreSQL, for manual maintenance. Returns once all agents have confirmed.")
+    private boolean handsOff;
+
+    public PauseCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(ServerClient server) {
+        var answer = server.post(
+                Paths.cluster(cluster) + "/pause",
+                new PauseRequest(Optional.of(handsOff).filter(on -> on)),
+                AnswerBody.class);
+        var exitCode = new OperationStory(server, shell()).begin(answer);
+        answer.warning().ifPresent(warning -> shell().warn("matriarch: " + warning));
+        return handsOff ? awaitAgents(server) : exitCode;
+    }
+
+    private int awaitAgents(ServerClient server) {
+        var deadline = shell().deadline(CONFIRMATION);
+        while (true) {
+            var missing = server.get(Paths.cluster(cluster), ClusterBody.class).rows().stream()
+                    .filter(row -> !row.note().orElse("").contains(AgentReport.HANDS_OFF))
+                    .map(RowBody::instance)
+                    .toList();
+            if (missing.isEmpty()) {
+                shell().say("all agents have confirmed");
+                return ExitCode.DONE;
+            }
+            if (shell().isPast(deadline)) {
+                shell().warn(
+                                "matriarch: the cluster is paused, but the agents of %s have not confirmed within %d s and may still start PostgreSQL; see matriarch list"
+                                        .formatted(String.join(", ", missing), CONFIRMATION.toSeconds()));
+                return ExitCode.FAILED;
+            }
+            shell().rest(POLL);
+        }
+    }
+}

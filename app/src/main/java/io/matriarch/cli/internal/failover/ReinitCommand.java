@@ -1,0 +1,42 @@
+package io.matriarch.cli.internal.failover;
+
+import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.operation.OperationCommand;
+import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.NoBody;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "reinit",
+        description =
+                "Reinitialize a replica from a new base backup of the primary. Commits that only it has are discarded, and their WAL goes to quarantine.",
+        footer = {"", "Examples:", "  matriarch reinit pg-test pg-test-2"})
+public final class ReinitCommand extends OperationCommand {
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private ClusterName cluster;
+
+    @Parameters(index = "1", paramLabel = "INSTANCE", description = "Replica to reinitialize.")
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private InstanceId instance;
+
+    public ReinitCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public ClusterName cluster() {
+        return cluster;
+    }
+
+    @Override
+    public AnswerBody begin(ServerClient server) {
+        return server.post(Paths.instance(cluster, instance) + "/reinit", new NoBody(), AnswerBody.class);
+    }
+}

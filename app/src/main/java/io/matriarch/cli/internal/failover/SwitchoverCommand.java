@@ -1,0 +1,122 @@
+package io.matriarch.cli.internal.failover;
+
+import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.Query;
+import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.explain.DryRun;
+import io.matriarch.cli.internal.operation.MaintenanceOutput;
+import io.matriarch.cli.internal.operation.OperationCommand;
+import io.matriarch.cli.internal.operation.StartTime;
+import io.matriarch.cli.internal.shell.CliFailure;
+import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.ClusterBody;
+import io.matriarch.http.wire.ScheduledSwitchoverRequest;
+import io.matriarch.http.wire.SwitchoverRequest;
+import io.matriarch.protocol.agent.SlotReport;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "switchover",
+        description = "Switch the primary role to a replica, without data loss. Requires a healthy primary.",
+        footer = {
+            "",
+            "Examples:",
+            "  matriarch switchover pg-test",
+            "  matriarch switchover pg-test --dry-run",
+            "  matriarch switchover pg-test --candidate pg-test-2",
+            "  matriarch switchover pg-test --at 2027-01-31T02:00+01:00",
+            "",
+            "Waits up to 30 s for the replication slots on the candidate to be synchronized, and is refused if they are not ready by then."
+        })
+public final class SwitchoverCommand extends OperationCommand {
+
+    private static final Duration FOR_SLOTS = Duration.ofSeconds(30);
+    private static final Duration POLL = Duration.ofSeconds(2);
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private ClusterName cluster;
+
+    @Option(
+            names = "--candidate",
+            paramLabel = "INSTANCE",
+            description = "Replica to promote (default: the most advanced eligible replica).")
+    private @Nullable InstanceId candidate;
+
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
+    @Mixin
+    private final StartTime start = new StartTime();
+
+    public SwitchoverCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public ClusterName cluster() {
+        return cluster;
+    }
+
+    @Override
+    public boolean previews(ServerClient server) {
+        if (start.text().isPresent()) {
+            if (dryRun.isWanted()) {
+                output().orElseThrow().plan(begin(server));
+            }
+            return dryRun.isWanted();
+        }
+        return dryRun.show(
+                shell(),
+                server,
+                new Query(Paths.cluster(cluster) + "/preview/switchover").with("candidate", candidate));
+    }
+
+    @Override
+    public Optional<MaintenanceOutput> output() {
+        return start.text().map(_ -> new MaintenanceOutput(shell(), cluster, dryRun.isJson(), false, ""));
+    }
+
+    @Override
+    public AnswerBody begin(ServerClient server) {
+        var name = Optional.ofNullable(candidate).map(InstanceId::value);
+        if (start.text().isPresent()) {
+            var request = new ScheduledSwitchoverRequest(start.text().get(), name, Optional.of(dryRun.isWanted()));
+            return server.post(Paths.cluster(cluster) + "/schedules/switchover", request, AnswerBody.class);
+        }
+        var body = new SwitchoverRequest(name);
+        var deadline = shell().deadline(FOR_SLOTS);
+        for (var first = true; ; first = false) {
+            try {
+                return server.post(Paths.cluster(cluster) + "/switchover", body, AnswerBody.class);
+            } catch (CliFailure refusal) {
+                if (!refusal.sentence().contains(SlotReport.NOT_READY) || shell().isPast(deadline)) {
+                    throw refusal;
+                }
+                if (first) {
+                    shell().warn("waiting up to %d s: %s".formatted(FOR_SLOTS.toSeconds(), refusal.sentence()));
+                }
+                awaitSlots(server, deadline);
+            }
+        }
+    }
+
+    /** Each refusal is an event in the journal, so it is asked again only when the candidates look ready. */
+    private void awaitSlots(ServerClient server, long deadline) {
+        do {
+            shell().rest(POLL);
+        } while (!shell().isPast(deadline)
+                && server.get(Paths.cluster(cluster), ClusterBody.class).rows().stream()
+                        .filter(row -> candidate == null || candidate.value().equals(row.instance()))
+                        .anyMatch(row -> row.note().orElse("").contains(SlotReport.NOT_READY)));
+    }
+}

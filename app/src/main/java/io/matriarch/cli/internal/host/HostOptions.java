@@ -1,0 +1,85 @@
+package io.matriarch.cli.internal.host;
+
+import io.matriarch.cli.internal.inventory.CallerSecrets;
+import io.matriarch.cli.internal.inventory.NamedFiles;
+import io.matriarch.cli.internal.inventory.VaultOptions;
+import io.matriarch.cli.internal.shell.CliFailure;
+import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.host.InventorySource;
+import io.matriarch.host.Options;
+import io.matriarch.inventory.InventoryParser;
+import io.matriarch.inventory.InventoryReading;
+import io.matriarch.inventory.internal.HostLookup;
+import io.matriarch.runtime.Sleeper;
+import io.matriarch.runtime.Ticker;
+import io.matriarch.runtime.internal.HostAliases;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options that {@code doctor} and {@code prepare} share. */
+public final class HostOptions {
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
+    @SuppressWarnings("UnusedVariable") // picocli looks at it
+    private boolean help;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "The server's configuration (default: /etc/matriarch/matriarch.conf if it exists).")
+    private @Nullable Path config;
+
+    @Option(
+            names = "--ssh-user",
+            paramLabel = "USER",
+            description = "Login with passwordless sudo on the hosts (default: ansible_user, or your user name).")
+    private @Nullable String user;
+
+    @Option(
+            names = "--ssh-key",
+            paramLabel = "FILE",
+            description = "Private key of that login (default: your keys in ~/.ssh and your ssh-agent).")
+    private @Nullable Path key;
+
+    @Mixin
+    private final VaultOptions vault = new VaultOptions();
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private CommandSpec command;
+
+    public Options options() {
+        if (key != null && !(Files.isRegularFile(key) && Files.isReadable(key))) {
+            throw CliFailure.usage("--ssh-key: cannot read " + key);
+        }
+        return new Options(
+                Optional.ofNullable(config), Optional.ofNullable(user), Optional.ofNullable(key), System.getenv());
+    }
+
+    public Shell shell() {
+        var line = command.commandLine();
+        return new Shell(line.getOut(), line.getErr(), System.getenv(), Ticker.system(), Sleeper.system());
+    }
+
+    /** @throws CliFailure with every error of an invalid inventory */
+    public InventorySource inventory(Path file) {
+        var secrets = new CallerSecrets(file, vault, System.getenv());
+        var text = secrets.inventoryText();
+        var lookup = new HostLookup(new HostAliases(InetAddress::getAllByName)::addresses, List.of());
+        return switch (InventoryParser.parse(file.toString(), text, NamedFiles.of(file, text), secrets, lookup)) {
+            case InventoryReading.Accepted(var inventory) -> new InventorySource(inventory, text);
+            case InventoryReading.Refused(var errors) -> throw CallerSecrets.invalid(errors);
+        };
+    }
+}

@@ -1,0 +1,75 @@
+package io.matriarch.cli.internal.inventory;
+
+import io.matriarch.cli.internal.shell.DestroysText;
+import io.matriarch.http.wire.ApplyBody;
+import io.matriarch.http.wire.ApplyBody.Notice;
+import io.matriarch.text.Amounts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** A plan as people read it: what is done, what is left alone, and what in the file nobody acts on. */
+final class PlanStory {
+
+    private static final int MOST_KEYS = 12;
+    private static final int MOST_SENTENCES = 20;
+
+    private PlanStory() {}
+
+    static List<String> lines(ApplyBody body) {
+        var lines = new ArrayList<String>();
+        lines.add("plan for %s:".formatted(body.file()));
+        if (body.clusters().isEmpty()) {
+            lines.add("  the file declares no PostgreSQL cluster");
+        }
+        body.steps().forEach(step -> lines.add((step.changes() ? "  + " : "  = ") + step.sentence()));
+        body.clusters()
+                .forEach(cluster ->
+                        cluster.durability().ifPresent(durability -> lines.add(line(cluster.name(), durability))));
+        body.notices().stream()
+                .filter(notice -> notice.suggestion().isPresent())
+                .limit(MOST_SENTENCES)
+                .forEach(notice -> lines.add("  warning: line %d: %s is unknown and has no effect; did you mean %s?"
+                        .formatted(
+                                notice.line(),
+                                key(notice.path()),
+                                notice.suggestion().orElseThrow())));
+        condense(body.notices(), "unknown", "unknown keys, ignored", lines);
+        condense(body.notices(), "not-acted-on-yet", "keys not supported in this version, ignored", lines);
+        condense(body.notices(), "of-another-module", "keys of other modules, ignored", lines);
+        var adjusted = body.notices().stream()
+                .filter(notice -> notice.kind().equals("adjusted"))
+                .map(notice -> "  note: %s%s"
+                        .formatted(notice.line() == 0 ? "" : "line %d: ".formatted(notice.line()), notice.sentence()))
+                .toList();
+        lines.addAll(adjusted.subList(0, Math.min(MOST_SENTENCES, adjusted.size())));
+        lines.addAll(DestroysText.lines(body.destroys()));
+        return lines;
+    }
+
+    private static String line(String cluster, ApplyBody.Durability durability) {
+        var loss = durability.rpoBytes() == 0
+                ? "no acknowledged write (pg_rpo 0)"
+                : "acknowledged writes (pg_rpo %s)".formatted(Amounts.bytes(durability.rpoBytes()));
+        return "  durability of %s: %s; a failover %s %s"
+                .formatted(cluster, durability.mode(), durability.rpoBytes() == 0 ? "loses" : "may lose", loss);
+    }
+
+    private static void condense(List<Notice> notices, String kind, String words, List<String> into) {
+        var keys = notices.stream()
+                .filter(notice -> notice.kind().equals(kind))
+                .map(notice -> key(notice.path()))
+                .distinct()
+                .toList();
+        if (!keys.isEmpty()) {
+            var shown = keys.stream().limit(MOST_KEYS).collect(Collectors.joining(", "));
+            var rest = keys.size() > MOST_KEYS ? " and %d more".formatted(keys.size() - MOST_KEYS) : "";
+            into.add("  note: %s: %s%s".formatted(words, shown, rest));
+        }
+    }
+
+    /** Paths hold addresses, whose dots separate nothing, so only what follows the last one is the key. */
+    private static String key(String path) {
+        return path.substring(path.lastIndexOf('.') + 1);
+    }
+}

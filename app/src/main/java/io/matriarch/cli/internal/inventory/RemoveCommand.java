@@ -1,0 +1,66 @@
+package io.matriarch.cli.internal.inventory;
+
+import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.operation.OperationCommand;
+import io.matriarch.cli.internal.shell.CliFailure;
+import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "remove",
+        description = "Remove an instance or a whole cluster: stop PostgreSQL and the agents.",
+        footer = {
+            "",
+            "Examples:",
+            "  matriarch remove pg-test pg-test-3",
+            "  matriarch remove pg-test",
+            "  matriarch remove pg-test --delete-data --yes",
+            "",
+            "Data directories are kept unless --delete-data is given, which waits until every host has deleted its data.",
+            "To stop waiting for a host that is permanently down, run remove again without --delete-data.",
+            "With pg_safeguard: true in the inventory, no command deletes the cluster's data."
+        })
+public final class RemoveCommand extends OperationCommand {
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private ClusterName cluster;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "INSTANCE",
+            description = "Instance to remove (default: the whole cluster).")
+    private @Nullable InstanceId instance;
+
+    @Option(names = "--delete-data", description = "Also delete the data directories. Requires --yes.")
+    private boolean deleteData;
+
+    @Option(names = "--yes", description = "Confirm --delete-data.")
+    private boolean yes;
+
+    public RemoveCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public ClusterName cluster() {
+        return cluster;
+    }
+
+    @Override
+    public AnswerBody begin(ServerClient server) {
+        if (deleteData && !yes) {
+            throw CliFailure.usage("--delete-data permanently deletes the data directories; confirm with --yes");
+        }
+        var path = instance == null ? Paths.cluster(cluster) : Paths.instance(cluster, instance);
+        return server.delete(path + (deleteData ? "?deleteData=true" : ""), AnswerBody.class);
+    }
+}

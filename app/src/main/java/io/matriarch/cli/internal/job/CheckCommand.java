@@ -1,0 +1,48 @@
+package io.matriarch.cli.internal.job;
+
+import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.internal.JobRequests;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "check",
+        description = "Check tables, indexes and page checksums of running instances with pg_amcheck.",
+        footer = {
+            "",
+            "Runs at low priority, on one instance at a time, and creates the extension amcheck in each database that lacks it. Exits with 1 if it finds damage or cannot finish.",
+            "",
+            "Examples:",
+            "  matriarch check pg-test",
+            "  matriarch check pg-test pg-test-2 --output json",
+            "",
+            JobCommand.JSON_HELP
+        })
+public final class CheckCommand extends JobCommand {
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "INSTANCE",
+            description = "Instance to check (default: all that run).")
+    private @Nullable InstanceId instance;
+
+    public CheckCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    AnswerBody begin(ServerClient server, ClusterName cluster, boolean dryRun) {
+        return server.post(
+                Paths.cluster(cluster) + "/checks",
+                new JobRequests.Check(Optional.ofNullable(instance).map(InstanceId::value), Optional.of(dryRun)),
+                AnswerBody.class);
+    }
+}

@@ -1,0 +1,90 @@
+package io.matriarch.cli.internal.job;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.matriarch.cli.internal.client.ChangeCommand;
+import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.operation.MaintenanceOutput;
+import io.matriarch.cli.internal.shell.CliFailure;
+import io.matriarch.cli.internal.shell.Durations;
+import io.matriarch.cli.internal.shell.ExitCode;
+import io.matriarch.cli.internal.shell.OutputOption;
+import io.matriarch.cli.internal.shell.Parting;
+import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.WireJson;
+import io.matriarch.protocol.id.ClusterName;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Commands that start a check, a drill or a branch, and follow it. */
+abstract class JobCommand extends ChangeCommand {
+
+    static final String JSON_HELP =
+            "JSON output is {cluster, status, operation, events}, in a dry run with destroys; status is dry-run, started, completed or failed.";
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private ClusterName cluster;
+
+    @Option(names = "--dry-run", description = "Show the plan, and start nothing.")
+    private boolean dryRun;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = Durations.class,
+            description = "Maximum time to wait (default: 48h). The operation continues on the server.")
+    private Duration timeout = Duration.ofDays(2);
+
+    @Option(names = "--no-wait", description = "Start the operation and return without waiting.")
+    private boolean noWait;
+
+    @Mixin
+    private final OutputOption format = new OutputOption();
+
+    JobCommand(Shell shell) {
+        super(shell);
+    }
+
+    abstract AnswerBody begin(ServerClient server, ClusterName cluster, boolean dryRun);
+
+    /** After a success: adds to the JSON result, and returns the last lines of the text. */
+    List<String> completed(ServerClient server, ClusterName cluster, String operation, ObjectNode result) {
+        return List.of();
+    }
+
+    @Override
+    public final int run(ServerClient server) {
+        var answer = begin(server, cluster, dryRun);
+        var output = new MaintenanceOutput(shell(), cluster, format.isJson(), dryRun, "");
+        if (dryRun) {
+            output.plan(answer);
+            return ExitCode.DONE;
+        }
+        var operation = answer.operation().orElseThrow();
+        var story = new JobStory(server, output.progress(), cluster, answer);
+        var exitCode = noWait
+                ? story.begin()
+                : Parting.during(
+                        shell(),
+                        "the operation continues on the server; `matriarch abort %s %s` ends it"
+                                .formatted(cluster, operation),
+                        () -> story.follow(timeout));
+        var hasFailed = exitCode != ExitCode.DONE;
+        var result = WireJson.lenient()
+                .createObjectNode()
+                .put("cluster", cluster.value())
+                .put("status", noWait ? "started" : hasFailed ? "failed" : "completed")
+                .put("operation", operation);
+        var lines = noWait || hasFailed ? List.<String>of() : completed(server, cluster, operation, result);
+        result.putArray("events").addAll(story.events());
+        format.show(shell(), result, () -> lines.forEach(shell()::say));
+        if (hasFailed) {
+            throw CliFailure.failed(String.join("; ", story.failures()));
+        }
+        return exitCode;
+    }
+}

@@ -1,0 +1,86 @@
+package io.matriarch.cli.internal.operation;
+
+import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.shell.OutputOption;
+import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.internal.AbortRequest;
+import io.matriarch.http.wire.internal.OperationsBody;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.OperationId;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "abort",
+        description = "End a running operation. Without --force no commit is lost.",
+        footer = {
+            "",
+            "Examples:",
+            "  matriarch abort pg-test",
+            "  matriarch abort pg-test backup",
+            "  matriarch abort pg-test upgrade --force",
+            "",
+            "`matriarch operations` shows beforehand what an abort would lose.",
+            "JSON output is {cluster, status, operation, events}; status is started or completed."
+        })
+public final class AbortCommand extends OperationCommand {
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private ClusterName cluster;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "OPERATION",
+            description = "Id or kind from `operations`; needed if several run.")
+    private @Nullable String operation;
+
+    @Option(
+            names = "--force",
+            description = "Accept the loss that `operations` states, and record that the unreachable hosts are off.")
+    private boolean force;
+
+    @Mixin
+    private final OutputOption format = new OutputOption();
+
+    private List<OperationsBody.Running> before = List.of();
+
+    public AbortCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public ClusterName cluster() {
+        return cluster;
+    }
+
+    @Override
+    public Optional<MaintenanceOutput> output() {
+        return Optional.of(
+                new MaintenanceOutput(shell(), cluster, format.isJson(), false, "no operation is in progress"));
+    }
+
+    @Override
+    public AnswerBody begin(ServerClient server) {
+        before = server.get(Paths.cluster(cluster) + "/operations", OperationsBody.class)
+                .operations();
+        return server.post(
+                Paths.cluster(cluster) + "/abort",
+                new AbortRequest(Optional.ofNullable(operation), Optional.of(force)),
+                AnswerBody.class);
+    }
+
+    /** A release or a failover that the abort has started has to succeed. */
+    @Override
+    boolean onlyHasToEnd(OperationId followed) {
+        return before.stream().anyMatch(running -> running.id().equals(followed.value()));
+    }
+}

@@ -1,0 +1,50 @@
+package io.matriarch.cli.internal.shell;
+
+import java.io.Serial;
+
+/** The end of a command that does not succeed: what to say on stderr, and what to exit with. No stack: it is an answer. */
+public final class CliFailure extends RuntimeException {
+
+    @Serial
+    private static final long serialVersionUID = 1L;
+
+    private final int exitCode;
+
+    private final String code;
+
+    private CliFailure(int exitCode, String code, String message) {
+        super(message, null, false, false);
+        this.exitCode = exitCode;
+        this.code = code;
+    }
+
+    public static CliFailure failed(String message) {
+        return new CliFailure(ExitCode.FAILED, "", message);
+    }
+
+    /** @param code of the server's problem */
+    public static CliFailure refused(String code, String message) {
+        return new CliFailure(ExitCode.FAILED, code, message);
+    }
+
+    public static CliFailure usage(String message) {
+        return new CliFailure(ExitCode.USAGE, "", message);
+    }
+
+    public static CliFailure unreachable(String message) {
+        return new CliFailure(ExitCode.UNREACHABLE, "", message);
+    }
+
+    public int exitCode() {
+        return exitCode;
+    }
+
+    public String sentence() {
+        return String.valueOf(getMessage());
+    }
+
+    /** Whether the cluster has refused for a reason that can pass by itself. */
+    public boolean isTemporary() {
+        return code.equals("not-ready") || code.equals("operation-in-progress");
+    }
+}

@@ -1,0 +1,30 @@
+package io.matriarch.cli.internal.shell;
+
+import io.matriarch.explain.internal.discard.DestructionBody;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The block of every plan and dry run that lists what its command would destroy. */
+public final class DestroysText {
+
+    public static final String NOTHING = "destroys: nothing";
+
+    private DestroysText() {}
+
+    /** @param destroys absent in the answer of a server of an earlier release, which must not pass for "nothing" */
+    public static List<String> lines(
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<List<DestructionBody>> destroys) {
+        return destroys.map(all -> listing(all.stream()
+                        .map(one -> one.cluster() + ": " + one.what())
+                        .toList()))
+                .orElse(List.of("destroys: unknown, because the server is of an earlier release"));
+    }
+
+    public static List<String> listing(List<String> items) {
+        return items.isEmpty()
+                ? List.of(NOTHING)
+                : Stream.concat(Stream.of("destroys:"), items.stream().map(item -> "  - " + item))
+                        .toList();
+    }
+}

@@ -1,0 +1,18 @@
+package io.matriarch.cli.internal.shell;
+
+import io.matriarch.explain.Moments;
+import java.time.Instant;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Checks a time option. The text goes to the server as it is, so that an age counts by the clock of the journal. */
+public final class Times implements ITypeConverter<String> {
+
+    @Override
+    public String convert(String text) {
+        if (Moments.parse(text, Instant.EPOCH).isEmpty()) {
+            throw new TypeConversionException("'%s': %s".formatted(text, Moments.RULE));
+        }
+        return text;
+    }
+}

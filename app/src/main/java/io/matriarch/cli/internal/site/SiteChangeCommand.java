@@ -1,0 +1,205 @@
+package io.matriarch.cli.internal.site;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.cli.internal.client.ChangeCommand;
+import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.shell.CliFailure;
+import io.matriarch.cli.internal.shell.DestroysText;
+import io.matriarch.cli.internal.shell.Durations;
+import io.matriarch.cli.internal.shell.ExitCode;
+import io.matriarch.cli.internal.shell.OutputOption;
+import io.matriarch.cli.internal.shell.Parting;
+import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.explain.internal.discard.DestructionBody;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.protocol.id.ClusterName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What the commands that change the direction of a pair have in common. */
+abstract class SiteChangeCommand extends ChangeCommand {
+
+    static final String JSON_HELP =
+            "JSON output is {cluster, status, operation, token, plan, destroys, events}; status is dry-run, nothing-to-do, started or completed.";
+
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    @Option(
+            names = "--dry-run",
+            description = "Show the plan, and change nothing. Exits with 1 if the command would be refused now.")
+    private boolean dryRun;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = Durations.class,
+            description =
+                    "Maximum time to wait for the operation, e.g. 90s (default: 10m). It continues on the server.")
+    private Duration timeout = Duration.ofMinutes(10);
+
+    @Option(names = "--no-wait", description = "Start the operation and return without waiting.")
+    private boolean noWait;
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    private final String action;
+    private final Duration patience;
+    private List<String> plan = List.of();
+    private Optional<List<DestructionBody>> destroys = Optional.of(List.of());
+    private List<String> printed = List.of();
+
+    /** The JSON output. */
+    record Result(
+            String cluster,
+            String status,
+            Optional<String> operation,
+            Optional<String> token,
+            List<String> plan,
+            Optional<List<DestructionBody>> destroys,
+            List<JsonNode> events) {}
+
+    /** @param patience for how long a refusal that {@link #mayPass} is waited out */
+    SiteChangeCommand(Shell shell, String action, Duration patience) {
+        super(shell);
+        this.action = action;
+        this.patience = patience;
+    }
+
+    abstract ClusterName cluster();
+
+    abstract Object request(boolean preview);
+
+    boolean mayPass(CliFailure refusal) {
+        return refusal.isTemporary();
+    }
+
+    /** Called after an accepted dry run. Returns what is printed before the command is sent. */
+    List<String> prepare(ServerClient server, AnswerBody preview) {
+        return List.of();
+    }
+
+    /** The cluster at which the operation begins. */
+    ClusterName origin() {
+        return cluster();
+    }
+
+    void follow(SiteStory story) {
+        story.followUntil(_ -> false);
+    }
+
+    /** Whether the standard output is kept for the token. */
+    boolean printsToken() {
+        return false;
+    }
+
+    /** Present if the command has nothing to do but to print it again. */
+    Optional<String> issuedToken(ServerClient server) {
+        return Optional.empty();
+    }
+
+    final Shell progress() {
+        var shell = shell();
+        return output.isJson() || printsToken()
+                ? new Shell(shell.err(), shell.err(), shell.environment(), shell.ticker(), shell.sleeper())
+                : shell;
+    }
+
+    @Override
+    public final int run(ServerClient server) {
+        var result = carryOut(server);
+        output.show(shell(), result, () -> {
+            if (dryRun) {
+                progress().say("dry run: would be accepted");
+            } else if (result.status().equals("nothing-to-do")) {
+                progress().say("nothing to do: %s has done this already".formatted(cluster()));
+            }
+            result.token().filter(_ -> printsToken()).ifPresent(shell()::say);
+        });
+        return ExitCode.DONE;
+    }
+
+    private Result carryOut(ServerClient server) {
+        var deadline = shell().deadline(patience);
+        for (var first = true; ; first = false) {
+            var issued = issuedToken(server);
+            if (issued.isPresent()) {
+                if (dryRun) {
+                    progress().say(DestroysText.NOTHING);
+                }
+                return new Result(
+                        cluster().value(), "nothing-to-do", Optional.empty(), issued, List.of(), destroys, List.of());
+            }
+            AnswerBody answer;
+            try {
+                answer = send(server);
+            } catch (CliFailure refusal) {
+                if (dryRun || !mayPass(refusal) || shell().isPast(deadline)) {
+                    throw refusal;
+                }
+                if (first) {
+                    shell().warn("waiting up to %d s: %s".formatted(patience.toSeconds(), refusal.sentence()));
+                }
+                shell().rest(POLL);
+                continue;
+            }
+            answer.warning().ifPresent(warning -> shell().warn("matriarch: warning: " + warning));
+            return dryRun
+                    ? new Result(
+                            cluster().value(),
+                            "dry-run",
+                            Optional.empty(),
+                            Optional.empty(),
+                            plan,
+                            destroys,
+                            answer.events())
+                    : await(server, answer);
+        }
+    }
+
+    /** A dry run goes first, because its refusal is no event in the journal. */
+    private AnswerBody send(ServerClient server) {
+        var path = Paths.site(cluster()) + "/" + action;
+        var preview = server.post(path, request(true), AnswerBody.class);
+        plan = prepare(server, preview);
+        destroys = preview.destroys();
+        var lines = Stream.concat(plan.stream().map(line -> "plan: " + line), DestroysText.lines(destroys).stream())
+                .toList();
+        if (!lines.equals(printed)) {
+            printed = lines;
+            lines.forEach(progress()::say);
+        }
+        return dryRun ? preview : server.post(path, request(false), AnswerBody.class);
+    }
+
+    private Result await(ServerClient server, AnswerBody answer) {
+        var story = new SiteStory(server, progress(), timeout);
+        story.begin(origin(), answer);
+        String status;
+        if (answer.operation().isEmpty()) {
+            status = answer.events().isEmpty() ? "nothing-to-do" : "completed";
+        } else if (noWait) {
+            status = "started";
+        } else {
+            status = Parting.during(shell(), "the operation continues on the server; see matriarch operations", () -> {
+                follow(story);
+                return "completed";
+            });
+        }
+        return new Result(
+                cluster().value(),
+                status,
+                answer.operation(),
+                story.events()
+                        .flatMap(event -> SiteStory.tokenIn(event).stream())
+                        .findFirst(),
+                plan,
+                destroys,
+                story.printed());
+    }
+}

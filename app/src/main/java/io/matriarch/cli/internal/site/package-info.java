@@ -1,0 +1,5 @@
+/** The commands below {@code site}. Open {@link SiteCommand} first. */
+@NullMarked
+package io.matriarch.cli.internal.site;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,68 @@
+package io.matriarch.cli.internal.status;
+
+import io.matriarch.cli.internal.client.ClientCommand;
+import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.shell.ExitCode;
+import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.cli.internal.shell.Table;
+import io.matriarch.http.wire.ServiceBody;
+import io.matriarch.http.wire.WireJson;
+import io.matriarch.protocol.id.ClusterName;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "services",
+        description = "List the services of a cluster: their ports and the instances they route to.",
+        footer = {
+            "",
+            "Examples:",
+            "  matriarch services pg-test",
+            "  matriarch services pg-test --output json",
+            "  psql 'host=10.10.10.12 port=5433 dbname=app user=app'    # reaches the primary through any host"
+        })
+public final class ServicesCommand extends ClientCommand {
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
+    private @Nullable ClusterName cluster;
+
+    @Option(names = "--output", paramLabel = "table|json", description = "Output format (default: ${DEFAULT-VALUE}).")
+    private ListCommand.Output output = ListCommand.Output.table;
+
+    public ServicesCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(ServerClient server) {
+        var services = server.get(Paths.services(Objects.requireNonNull(cluster)), ServiceBody[].class);
+        switch (output) {
+            case json -> shell().say(WireJson.lenient().valueToTree(services).toPrettyString());
+            case table -> {
+                var table = new Table("SERVICE", "PORT", "LEADS TO", "MEMBERS", "CHECK");
+                for (var service : services) {
+                    table.add(
+                            service.service(),
+                            Integer.toString(service.port()),
+                            service.leadsTo().isEmpty() ? "none" : String.join(", ", service.leadsTo()),
+                            members(service),
+                            service.check());
+                }
+                table.lines().forEach(shell()::say);
+            }
+        }
+        return ExitCode.DONE;
+    }
+
+    private static String members(ServiceBody service) {
+        return String.join(
+                ", ",
+                service.members().stream()
+                        .map(member -> service.backups().contains(member) ? member + " (backup)" : member)
+                        .toList());
+    }
+}

@@ -1,0 +1,102 @@
+package io.matriarch.cli.internal.upgrade;
+
+import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.rollout.MaintenanceOptions;
+import io.matriarch.cli.internal.shell.CliFailure;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.DryRunRequest;
+import io.matriarch.http.wire.MajorUpgradeRequest;
+import io.matriarch.protocol.id.ClusterName;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code matriarch upgrade} that concern a major upgrade. */
+final class MajorUpgradeOptions {
+
+    /** It ends with a full backup. */
+    static final Duration TIMEOUT = Duration.ofHours(24);
+
+    @Option(
+            names = "--to",
+            paramLabel = "MAJOR",
+            description = "Upgrade to this major version with pg_upgrade, e.g. 18.")
+    private @Nullable Integer to;
+
+    @Option(
+            names = "--fallback",
+            paramLabel = "INSTANCE",
+            description =
+                    "With --to: the standby that stays on the old version until --confirm (default: the last eligible one).")
+    private @Nullable String fallback;
+
+    @Option(
+            names = "--no-fallback",
+            description = "With --to: upgrade all standbys. Only a backup can undo the upgrade then.")
+    private boolean noFallback;
+
+    @Option(
+            names = "--drop-slots",
+            description = "With --to: accept the loss of the replication slots that cannot carry over.")
+    private boolean dropSlots;
+
+    @Option(
+            names = "--confirm",
+            description = "Finish a major upgrade: upgrade the fallback, and delete the old data directories.")
+    private boolean confirm;
+
+    @Option(
+            names = "--rollback",
+            description = "Undo a major upgrade: promote the fallback. All writes since the upgrade are lost.")
+    private boolean rollback;
+
+    @Option(names = "--yes", description = "Confirm --rollback.")
+    private boolean yes;
+
+    /** Whether any of them was given: then the command is not about a minor upgrade. */
+    boolean isGiven() {
+        return to != null || confirm || rollback || yes || hasDetails();
+    }
+
+    private boolean hasDetails() {
+        return fallback != null || noFallback || dropSlots;
+    }
+
+    /** Then a dry run is an operation too: the rehearsal. */
+    boolean starts() {
+        return to != null;
+    }
+
+    AnswerBody begin(ServerClient server, ClusterName cluster, MaintenanceOptions common) {
+        if (common.at().isPresent()) {
+            throw CliFailure.usage("a major upgrade cannot be scheduled with --at");
+        }
+        var dryRun = common.isDryRun();
+        var path = Paths.cluster(cluster) + "/major-upgrade";
+        if (Stream.of(to != null, confirm, rollback).filter(given -> given).count() != 1) {
+            throw CliFailure.usage("a major upgrade takes exactly one of --to, --confirm and --rollback");
+        }
+        if (to != null) {
+            var request = new MajorUpgradeRequest(
+                    to,
+                    Optional.ofNullable(fallback),
+                    Optional.of(noFallback),
+                    Optional.of(dryRun),
+                    Optional.of(dropSlots));
+            return server.post(path, request, AnswerBody.class);
+        }
+        if (hasDetails()) {
+            throw CliFailure.usage(
+                    "--fallback, --no-fallback and --drop-slots cannot be used with --confirm or --rollback");
+        }
+        if (rollback && !yes && !dryRun) {
+            throw CliFailure.usage(
+                    "--rollback discards all writes since the upgrade; confirm with --yes, or use `matriarch abort`, which loses no commit");
+        }
+        return server.post(
+                path + (confirm ? "/confirm" : "/rollback"), new DryRunRequest(Optional.of(dryRun)), AnswerBody.class);
+    }
+}

@@ -1,0 +1,89 @@
+package io.matriarch.cli.internal.upgrade;
+
+import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.operation.MaintenanceOutput;
+import io.matriarch.cli.internal.operation.OperationCommand;
+import io.matriarch.cli.internal.rollout.MaintenanceOptions;
+import io.matriarch.cli.internal.rollout.RestartCommand;
+import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.MinorUpgradeRequest;
+import io.matriarch.protocol.id.ClusterName;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "upgrade",
+        description =
+                "Upgrade PostgreSQL: to the minor version that is installed on the hosts, or with --to to a major version.",
+        footer = {
+            "",
+            "Examples:",
+            "  matriarch upgrade pg-test --dry-run",
+            "  matriarch upgrade pg-test",
+            "  matriarch upgrade pg-test --at 2027-01-31T02:00+01:00",
+            "  matriarch upgrade pg-test --to 18 --dry-run",
+            "  matriarch upgrade pg-test --to 18",
+            "  matriarch upgrade pg-test --confirm",
+            "  matriarch upgrade pg-test --rollback --dry-run",
+            "",
+            "Install the new packages on all hosts first. The standbys are restarted one at a time, then the primary after a switchover.",
+            "With --to, writes wait for pg_upgrade instead, and one standby stays on the old version until --confirm or --rollback.",
+            MaintenanceOutput.JSON_HELP
+        })
+public final class UpgradeCommand extends OperationCommand {
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private ClusterName cluster;
+
+    @Mixin
+    private final MaintenanceOptions options = new MaintenanceOptions();
+
+    @Mixin
+    private final MajorUpgradeOptions major = new MajorUpgradeOptions();
+
+    public UpgradeCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public ClusterName cluster() {
+        return cluster;
+    }
+
+    @Override
+    public boolean previews(ServerClient server) {
+        if (major.starts()) {
+            return false;
+        }
+        if (options.isDryRun()) {
+            output().orElseThrow().plan(begin(server));
+        }
+        return options.isDryRun();
+    }
+
+    @Override
+    public Optional<MaintenanceOutput> output() {
+        return Optional.of(
+                options.output(shell(), cluster, "every instance runs the version that is installed on its host"));
+    }
+
+    @Override
+    public Duration patience() {
+        return major.isGiven() ? MajorUpgradeOptions.TIMEOUT : RestartCommand.FOR_ALL_INSTANCES;
+    }
+
+    @Override
+    public AnswerBody begin(ServerClient server) {
+        if (major.isGiven()) {
+            return major.begin(server, cluster, options);
+        }
+        var body = new MinorUpgradeRequest(options.at(), Optional.of(options.isDryRun()));
+        return server.post(Paths.cluster(cluster) + "/minor-upgrade", body, AnswerBody.class);
+    }
+}

@@ -1,0 +1,98 @@
+package io.matriarch.cluster.internal.backup;
+
+import io.matriarch.calendar.Crontab;
+import io.matriarch.cluster.ClusterDecider;
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.common.OwnAccord;
+import io.matriarch.cluster.internal.job.DrillHistory;
+import io.matriarch.cluster.internal.job.JobOperation;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.spec.BackupType;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Starts backups and drills when they are due. It lives as long as one orchestrator's actor: a time without one is skipped.
+ *
+ * @param backupsAt up to when the schedule of backups has been carried out
+ * @param orderedAt when this has last started a backup
+ */
+public record BackupCalendar(Instant backupsAt, Instant orderedAt, Instant drillsAt) {
+
+    /** For the agent to report that it has begun the backup for which it asked. */
+    private static final Duration REPORTED = Duration.ofSeconds(20);
+
+    public record Step(BackupCalendar next, List<ClusterEvent> events) {}
+
+    public static BackupCalendar from(Instant now) {
+        return new BackupCalendar(now, Instant.MIN, now);
+    }
+
+    /** What is refused because another operation runs stays due. */
+    public Step advance(DecisionContext context) {
+        var now = context.now();
+        var backup = backup(context);
+        if (backup.orElse(null) instanceof Decision.Accepted accepted) {
+            return new Step(new BackupCalendar(now, now, drillsAt), accepted.events());
+        }
+        var drill = drill(context);
+        var waits = drill.orElse(null) instanceof Decision.Refused(Refusal.Busy _);
+        return new Step(
+                new BackupCalendar(backup.isPresent() ? backupsAt : now, orderedAt, waits ? drillsAt : now),
+                drill.filter(_ -> !waits)
+                        .map(decision -> recorded(decision, now))
+                        .orElse(List.of()));
+    }
+
+    private Optional<Decision> backup(DecisionContext context) {
+        var state = context.state();
+        var now = context.now();
+        var needed = state.leader()
+                .filter(leader -> !now.isBefore(leader.since().plus(BackupTimes.SETTLED))
+                        && !now.isBefore(orderedAt.plus(REPORTED)))
+                .flatMap(leader -> context.seen()
+                        .node(leader.instance())
+                        .storage()
+                        .integrityOrNone()
+                        .archive())
+                .flatMap(ArchiveHealth::backupNeeded);
+        return BackupTimes.due(state, context.seen(), backupsAt, orderedAt, now)
+                .or(() -> needed.map(_ -> BackupType.INCR))
+                .map(ClusterCommand.Backup::new)
+                .map(command -> needed.map(
+                                why -> OwnAccord.decide(state, command, why, context.seen(), now, context.ids()))
+                        .orElseGet(() -> decide(context, command)));
+    }
+
+    private Optional<Decision> drill(DecisionContext context) {
+        var drills = new DrillHistory(context.state());
+        return drills.declared()
+                .schedule()
+                .filter(_ -> !context.state().isStandby())
+                .flatMap(times -> Crontab.last(times, context.now()))
+                .filter(drillsAt::isBefore)
+                .filter(_ -> JobOperation.in(context)
+                        .noneMatch(job -> job.running().job().work() instanceof SideJob.Drill))
+                .map(_ -> decide(context, new ClusterCommand.StartJob(drills.next(), Optional.empty(), false)));
+    }
+
+    private static Decision decide(DecisionContext context, ClusterCommand command) {
+        return ClusterDecider.decide(context.state(), command, context.seen(), context.now(), context.ids());
+    }
+
+    private static List<ClusterEvent> recorded(Decision drill, Instant now) {
+        return switch (drill) {
+            case Decision.Accepted accepted -> accepted.events();
+            case Decision.Refused(var refusal) ->
+                List.of(new CommandRefused("scheduled drill", refusal.code(), refusal.sentence(), now));
+        };
+    }
+}

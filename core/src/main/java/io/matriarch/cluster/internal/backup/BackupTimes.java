@@ -1,0 +1,92 @@
+package io.matriarch.cluster.internal.backup;
+
+import io.matriarch.calendar.Crontab;
+import io.matriarch.failover.NodeView;
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.spec.BackupSchedule.Entry;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * When backups are due: at the declared times, and soon after somebody has come to lead who has none, or none since others led: their WAL is
+ * not in his archive. Where all share a bucket the next leader goes on with the backups of the last.
+ */
+final class BackupTimes {
+
+    /** Clients and standbys come back first. */
+    static final Duration SETTLED = Duration.ofSeconds(30);
+
+    /** When it came to nothing. */
+    private static final Duration AGAIN = Duration.ofHours(1);
+
+    private BackupTimes() {}
+
+    /**
+     * What is due at {@code now}.
+     *
+     * @param last up to when the declared times have been looked at
+     * @param ordered when a backup was last ordered from here
+     */
+    static Optional<BackupType> due(ClusterState state, Observations seen, Instant last, Instant ordered, Instant now) {
+        var declared = state.settings().around().backups();
+        if (declared.isEmpty() || state.leader().isEmpty() || state.isStandby()) {
+            return Optional.empty();
+        }
+        var leader = state.leader().get();
+        var archive = seen.node(leader.instance())
+                .word()
+                .flatMap(AgentReport::archive)
+                .filter(_ -> !hasDamagedBackups(seen.node(leader.instance())));
+        return due(declared.get(), leader.since(), archive, last, ordered, now);
+    }
+
+    /** The most complete that is due, of a leader that leads since {@code ledSince}. */
+    static Optional<BackupType> due(
+            BackupSpec declared,
+            Instant ledSince,
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<ArchiveReport> archive,
+            Instant last,
+            Instant ordered,
+            Instant now) {
+        var needed = archive.filter(seen -> seen.trouble().isEmpty()).flatMap(seen -> needed(declared, ledSince, seen));
+        var wasTried = !ordered.isBefore(ledSince) && now.isBefore(ordered.plus(AGAIN));
+        if (needed.isPresent() && !wasTried && !now.isBefore(ledSince.plus(SETTLED))) {
+            return needed;
+        }
+        return declared.schedule().stream()
+                .flatMap(schedule -> schedule.entries().stream())
+                .filter(entry ->
+                        Crontab.last(entry.times(), now).filter(last::isBefore).isPresent())
+                .map(Entry::type)
+                .min(Comparator.naturalOrder());
+    }
+
+    /** Without which nothing can be restored of what is written from now on. */
+    private static Optional<BackupType> needed(BackupSpec declared, Instant ledSince, ArchiveReport archive) {
+        if (archive.backups().isEmpty()) {
+            return Optional.of(BackupType.FULL).filter(_ -> declared.beginsByItself());
+        }
+        if (archive.goesOnFrom().isPresent()) {
+            return Optional.of(BackupType.INCR);
+        }
+        var goesOn =
+                declared.isRemote() || !archive.backups().getLast().endedAt().isBefore(ledSince);
+        return goesOn ? Optional.empty() : Optional.of(BackupType.INCR);
+    }
+
+    /** Then the agent says when another one is of use. */
+    private static boolean hasDamagedBackups(NodeView primary) {
+        return primary.storage()
+                .integrityOrNone()
+                .archive()
+                .filter(health -> !health.damagedBackups().isEmpty())
+                .isPresent();
+    }
+}

@@ -1,0 +1,53 @@
+package io.matriarch.cluster.internal.backup;
+
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.job.JobOperation;
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.event.ArchiveGapFound;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.PageDamageChanged;
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Puts damaged pages, gaps in the WAL archive and the results of jobs into the journal. */
+public final class IntegrityProgress {
+
+    private IntegrityProgress() {}
+
+    public static List<ClusterEvent> events(ClusterState state, Observations seen, Instant now) {
+        var events = new ArrayList<ClusterEvent>();
+        for (var instance : state.instances().values()) {
+            var node = seen.node(instance.id());
+            if (node.word().isEmpty()) {
+                continue;
+            }
+            var report = node.storage().integrityOrNone();
+            if (report.pageDamage().isPresent()
+                    != instance.integrityOrNone().pageDamage().isPresent()) {
+                events.add(new PageDamageChanged(instance.id(), report.pageDamage(), now));
+            }
+            if (report.archive().isPresent() && state.isLedBy(instance.id())) {
+                report.archive().get().gaps().stream()
+                        .filter(gap -> !isRecorded(state, gap))
+                        .forEach(gap -> events.add(new ArchiveGapFound(instance.id(), gap, now)));
+            }
+        }
+        events.addAll(ofJobs(state, seen, now));
+        return events;
+    }
+
+    public static List<ClusterEvent> ofJobs(ClusterState state, Observations seen, Instant now) {
+        return JobOperation.in(DecisionContext.preview(state, seen, now))
+                .flatMap(job -> job.event().stream())
+                .toList();
+    }
+
+    private static boolean isRecorded(ClusterState state, ArchiveHealth.Gap gap) {
+        return state.instances().values().stream()
+                .flatMap(instance -> instance.integrityOrNone().gaps().stream())
+                .anyMatch(known -> known.what().equals(gap.key()));
+    }
+}

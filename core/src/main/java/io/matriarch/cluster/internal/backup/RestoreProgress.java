@@ -1,0 +1,75 @@
+package io.matriarch.cluster.internal.backup;
+
+import io.matriarch.cluster.internal.catalog.CatalogDecisions;
+import io.matriarch.failover.FailoverDecision;
+import io.matriarch.failover.FailoverPolicy;
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.InstanceTask;
+import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceTaskFailed;
+import io.matriarch.protocol.event.SystemRestored;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.Restoration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What comes of a restore. It has cost nobody anything until its data are there, whole and recovered: then the instance that has them leads
+ * with them, under a new epoch, and all others follow.
+ */
+public final class RestoreProgress {
+
+    private RestoreProgress() {}
+
+    public static List<ClusterEvent> events(
+            ClusterState state, Observations seen, InstanceState instance, Instant now) {
+        var task = instance.task().orElseThrow();
+        var outcome = seen.node(instance.id()).report().flatMap(report -> report.outcomeOf(task.operation()));
+        if (outcome.isEmpty()) {
+            return List.of();
+        }
+        var failure = outcome.get()
+                .failure()
+                .or(() -> overtaken(state, task))
+                .or(() -> unfenced(state, seen, instance.id(), now));
+        if (failure.isPresent()) {
+            return List.of(new InstanceTaskFailed(task.operation(), instance.id(), failure.get(), now));
+        }
+        return state.change().isPresent()
+                ? List.of()
+                : CatalogDecisions.onRestore(
+                        state, new FailoverDecision(state, seen, now).afterRestore(instance.id(), task));
+    }
+
+    /** Timelines are told apart by their numbers alone, and the new leader's may have the number that the restored data have. */
+    public static Optional<String> overtaken(ClusterState state, InstanceTask task) {
+        return state.leader()
+                .filter(leader -> leader.since().isAfter(task.startedAt()))
+                .map(leader ->
+                        "%s became primary during the restore, on a timeline that the restored data does not include; run the restore again"
+                                .formatted(leader.instance()));
+    }
+
+    /** Whoever led until now stops when it is told to; one that nobody can tell has to be out. */
+    private static Optional<String> unfenced(ClusterState state, Observations seen, InstanceId instance, Instant now) {
+        return state.leader()
+                .filter(leader -> !leader.instance().equals(instance)
+                        && !seen.node(leader.instance()).isAttached())
+                .flatMap(leader -> FailoverPolicy.signsOfLife(state, leader, seen, now)
+                        .map(why -> "%s may still accept writes: %s".formatted(leader.instance(), why)));
+    }
+
+    /** For a backup of another major version. It is recorded with the promotion: if the candidate is lost before, the others still have the cluster's data. */
+    public static Optional<ClusterEvent> systemRestored(
+            ClusterState state, LeadershipChange.Failover change, Instant now) {
+        return change.restored()
+                .flatMap(Restoration::source)
+                .filter(source -> !state.system().equals(Optional.of(source.system())))
+                .map(source -> new SystemRestored(
+                        change.operation(), change.to(), source.system(), source.majorVersion(), now));
+    }
+}

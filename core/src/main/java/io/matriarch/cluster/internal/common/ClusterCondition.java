@@ -1,0 +1,86 @@
+package io.matriarch.cluster.internal.common;
+
+import io.matriarch.failover.LeaderCondition;
+import io.matriarch.failover.NodeView;
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.cluster.PasswordRotation;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.id.InstanceId;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Questions about the whole cluster that several operations ask before they start or go on. */
+public final class ClusterCondition {
+
+    private ClusterCondition() {}
+
+    /** Whether nothing is under way, and by the last word of each instance it is as it should be. */
+    public static boolean isAllWell(ClusterState state, Observations seen) {
+        if (!isCalm(state)
+                || state.rollout().isPresent()
+                || state.rotation().flatMap(PasswordRotation::running).isPresent()) {
+            return false;
+        }
+        for (var instance : state.instances().values()) {
+            var well = state.isLedBy(instance.id())
+                    ? isWellLed(state, seen.node(instance.id()))
+                    : instance.membership() == Membership.JOINED && StandbyCondition.isInPlace(state, seen, instance);
+            if (!well || instance.task().isPresent()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether nothing is under way: it has a leader, and nothing is waited for or held against it. */
+    public static boolean isCalm(ClusterState state) {
+        return state.lifecycle() == Lifecycle.MANAGED
+                && !state.isOutdated()
+                && !MajorUpgrade.isOffline(state)
+                && state.siteSwitch().isEmpty()
+                && state.leader().isPresent()
+                && state.change().isEmpty()
+                && state.suspicion().isEmpty();
+    }
+
+    private static boolean isWellLed(ClusterState state, NodeView leader) {
+        return leader.word()
+                .filter(report ->
+                        LeaderCondition.leads(state, report) && report.ailment().isEmpty())
+                .isPresent();
+    }
+
+    /** Whether a handover takes the place of every other reaction. */
+    public static boolean suspendsFailover(ClusterState state) {
+        return state.handover()
+                .filter(handover -> handover.step() != HandoverStep.DROP_SLOTS
+                        || state.handsOff().isPresent())
+                .isPresent();
+    }
+
+    public static Optional<Refusal> withoutLeader(ClusterState state) {
+        return state.leader().isEmpty()
+                ? Optional.of(new Refusal.NotReady(state.name(), "it has no leader yet"))
+                : Optional.empty();
+    }
+
+    /** The repositories of backups, by the instance that has seen them. */
+    public static SortedMap<InstanceId, ArchiveReport> archives(ClusterState state, Observations seen) {
+        var archives = new TreeMap<InstanceId, ArchiveReport>();
+        state.instances()
+                .keySet()
+                .forEach(id -> seen.node(id)
+                        .report()
+                        .flatMap(AgentReport::archive)
+                        .ifPresent(archive -> archives.put(id, archive)));
+        return archives;
+    }
+}

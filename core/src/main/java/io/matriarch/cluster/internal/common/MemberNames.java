@@ -1,0 +1,15 @@
+package io.matriarch.cluster.internal.common;
+
+import io.matriarch.protocol.id.InstanceId;
+import java.util.Collection;
+import java.util.stream.Collectors;
+
+/** Lists members in a message. */
+public final class MemberNames {
+
+    private MemberNames() {}
+
+    public static String names(Collection<InstanceId> instances) {
+        return instances.stream().map(InstanceId::value).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,118 @@
+package io.matriarch.cluster.internal.common;
+
+import io.matriarch.cluster.Streaming;
+import io.matriarch.failover.Contact;
+import io.matriarch.failover.NodeView;
+import io.matriarch.failover.Observations;
+import io.matriarch.failover.Timings;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceJoined;
+import io.matriarch.protocol.event.InstanceLost;
+import io.matriarch.protocol.evidence.QuarantinedWal;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.StorageReport;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Which standbys have joined or were lost; asked only while the leader is well. */
+public final class MembershipProgress {
+
+    private MembershipProgress() {}
+
+    public static List<ClusterEvent> events(ClusterState state, Observations seen, Timings timings, Instant now) {
+        var events = new ArrayList<ClusterEvent>();
+        for (var instance : state.instances().values()) {
+            if (!state.isLedBy(instance.id()) && instance.task().isEmpty()) {
+                event(state, seen, timings, instance, now).ifPresent(events::add);
+            }
+        }
+        return events;
+    }
+
+    private static Optional<ClusterEvent> event(
+            ClusterState state, Observations seen, Timings timings, InstanceState instance, Instant now) {
+        var node = seen.node(instance.id());
+        var fromArchive = StandbyCondition.isInArchiveRecovery(state, seen, instance);
+        if (fromArchive || Streaming.isConfirmed(state, seen, instance.id())) {
+            return instance.membership() == Membership.JOINED
+                    ? Optional.empty()
+                    : Optional.of(new InstanceJoined(
+                            instance.id(),
+                            state.leader().orElseThrow().timeline(),
+                            fromArchive ? "in archive recovery" : "streaming from the leader",
+                            node.postgres()
+                                    .flatMap(PostgresReport::quarantined)
+                                    .filter(wal -> isOfThisAbsence(wal, instance, timings)),
+                            lastRebuiltIn(node.storage()),
+                            now));
+        }
+        return instance.membership() == Membership.JOINED
+                        && !StandbyCondition.isCatchingUpLate(state, seen, instance)
+                        && isOutOfTouch(state, seen, node, timings, now)
+                ? Optional.of(new InstanceLost(instance.id(), describe(node), now))
+                : Optional.empty();
+    }
+
+    /** An agent that remembers its leader also reports its rebuilds. */
+    private static Optional<Epoch> lastRebuiltIn(StorageReport storage) {
+        return storage.lastLeader()
+                .map(_ -> storage.rebuilds().stream()
+                        .filter(rebuild -> rebuild.method() != Rebuild.Method.KEEP)
+                        .map(Rebuild::epoch)
+                        .reduce(Epoch.NONE, (_, later) -> later));
+    }
+
+    /** A short break, the time that followers take to find a new leader, and what the leader's agent could not confirm: all that is no loss. */
+    public static boolean isOutOfTouch(
+            ClusterState state, Observations seen, NodeView node, Timings timings, Instant now) {
+        var leader = state.leader();
+        if (leader.isEmpty()
+                || !(seen.node(leader.get().instance()).contact() instanceof Contact.Attached(var confirming))) {
+            return false;
+        }
+        // A leader whose agent is late confirms nothing, and may be the one that is gone.
+        if (!seen.node(leader.get().instance()).reportedAfter(now.minus(timings.silence()))) {
+            return false;
+        }
+        var usual = timings.silence().multipliedBy(2);
+        var longAgo = now.minus(mayBeSlow(node) ? usual.plus(timings.tolerance()) : usual);
+        return node.streamingSeenAt().filter(longAgo::isBefore).isEmpty()
+                && !longAgo.isBefore(confirming)
+                && !longAgo.isBefore(leader.get().since());
+    }
+
+    /** Its host answers, and its agent or its server does not. */
+    private static boolean mayBeSlow(NodeView node) {
+        return switch (node.contact()) {
+            case Contact.Detached gone -> gone.hostAnswers();
+            case Contact.Attached _ ->
+                node.postgres()
+                        .filter(server -> server.state() == ServerState.UNKNOWN)
+                        .isPresent();
+        };
+    }
+
+    private static String describe(NodeView node) {
+        if (!node.isAttached()) {
+            return "its agent is unreachable";
+        }
+        return node.report()
+                .flatMap(report -> report.obstacle())
+                .orElseGet(() -> node.isRunningStandby()
+                        ? "PostgreSQL is running but not streaming from the leader"
+                        : "PostgreSQL is not running");
+    }
+
+    /** An agent goes on reporting its last quarantine for a day. A rewind can begin shortly before its member is recorded as lost. */
+    private static boolean isOfThisAbsence(QuarantinedWal wal, InstanceState instance, Timings timings) {
+        return wal.keptAt().isAfter(instance.since().minus(timings.lease().ttl().multipliedBy(2)));
+    }
+}

@@ -1,0 +1,57 @@
+package io.matriarch.cluster.internal.common;
+
+import io.matriarch.cluster.Streaming;
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.spec.UpstreamSpec;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Whether a standby is as it was declared: streaming, delayed, or in archive recovery. */
+public final class StandbyCondition {
+
+    private StandbyCondition() {}
+
+    /**
+     * Whether a standby is where it belongs: it streams. One that is delayed may have to apply first what it has, as late as ever, and runs
+     * meanwhile; so it is waited for only until it has streamed once.
+     */
+    public static boolean isInPlace(ClusterState state, Observations seen, InstanceState instance) {
+        return Streaming.isConfirmed(state, seen, instance.id())
+                || isCatchingUpLate(state, seen, instance)
+                || isInArchiveRecovery(state, seen, instance);
+    }
+
+    /** Whether it is tagged nostream and runs as a standby of the current leader, with no obstacle. */
+    public static boolean isInArchiveRecovery(ClusterState state, Observations seen, InstanceState instance) {
+        if (!instance.spec().patroni().nostream()) {
+            return false;
+        }
+        var node = seen.node(instance.id());
+        return node.isRunningStandby()
+                && node.word()
+                        .filter(report -> report.obstacle().isEmpty()
+                                && report.postgres().system().equals(state.system())
+                                && state.leader()
+                                        .filter(leader -> !report.accepted().isBefore(leader.epoch()))
+                                        .isPresent())
+                        .isPresent();
+    }
+
+    /** By how much it is to be late, for itself or as all of a standby cluster are. */
+    public static Optional<Duration> delay(ClusterState state, InstanceState instance) {
+        return instance.spec().delay().or(() -> state.upstream().flatMap(UpstreamSpec::delay));
+    }
+
+    /** Whether it is delayed, has streamed before, and runs without streaming. */
+    public static boolean isCatchingUpLate(ClusterState state, Observations seen, InstanceState instance) {
+        var node = seen.node(instance.id());
+        return delay(state, instance).isPresent()
+                && instance.membership() == Membership.JOINED
+                && node.isAttached()
+                && node.isRunningStandby()
+                && !Streaming.isConfirmed(state, seen, instance.id());
+    }
+}

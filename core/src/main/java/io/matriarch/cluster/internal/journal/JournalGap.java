@@ -1,0 +1,125 @@
+package io.matriarch.cluster.internal.journal;
+
+import io.matriarch.failover.Observations;
+import io.matriarch.failover.Timings;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.NewerConfiguration;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.Epoch;
+import java.time.Instant;
+import java.util.Optional;
+
+/** What shows that the journal is older than its cluster. Asked on every report, so it allocates little when nothing does. */
+public final class JournalGap {
+
+    private JournalGap() {}
+
+    /** Whether nothing may be decided from {@code state} until the cluster is adopted. */
+    public static boolean exists(ClusterState state, Observations seen) {
+        return isProven(state, seen) || (seen.key() instanceof LeaderKey.Absent && lacksWitness(state, seen));
+    }
+
+    static boolean isProven(ClusterState state, Observations seen) {
+        return needsInventory(state, seen)
+                || state.epoch().isBefore(highestEpoch(state, seen))
+                || hasEarlierData(state, seen);
+    }
+
+    /**
+     * Whether the journal's primary may have been replaced, which an etcd that has lost its data would not notice. Without an epoch from etcd
+     * only the members can tell, so they are heard first. That wait is bounded while etcd does not answer and the primary runs.
+     */
+    public static boolean doubtsLeader(ClusterState state, Observations seen, Instant now) {
+        if (state.epoch().isBefore(highestEpoch(state, seen))
+                || (lacksWitness(state, seen)
+                        && (seen.key() instanceof LeaderKey.Absent || !isLeaderRunning(state, seen)))) {
+            return true;
+        }
+        return seen.recordedEpoch().equals(Epoch.NONE)
+                && state.leader().isPresent()
+                && state.instances().keySet().stream()
+                        .anyMatch(id -> seen.node(id).report().isEmpty())
+                && seen.attachedSince()
+                        .filter(first -> !now.isBefore(
+                                first.plus(Timings.of(state.settings()).tolerance())))
+                        .isEmpty();
+    }
+
+    /**
+     * Whether only the journal, which may have been restored, says that a silent member has not replaced the leader. A leader that this
+     * orchestrator has chosen needs no witness, nor one that is yet to hear of its epoch, as after {@code failover --force}.
+     */
+    private static boolean lacksWitness(ClusterState state, Observations seen) {
+        return seen.recordedEpoch().equals(Epoch.NONE)
+                && state.handover().isEmpty()
+                && state.leader()
+                        .filter(leader -> leader.since().isBefore(seen.startedAt()))
+                        .filter(leader -> seen.node(leader.instance())
+                                .report()
+                                .filter(report -> !report.accepted().equals(Epoch.NONE)
+                                        && report.accepted().isBefore(leader.epoch()))
+                                .isEmpty())
+                        .isPresent()
+                && state.instances().values().stream()
+                        .anyMatch(member -> !state.isLedBy(member.id())
+                                && seen.node(member.id()).report().isEmpty());
+    }
+
+    private static boolean isLeaderRunning(ClusterState state, Observations seen) {
+        return state.leader()
+                .flatMap(leader -> seen.node(leader.instance()).postgres())
+                .filter(server -> server.state() == PostgresReport.ServerState.RUNNING)
+                .isPresent();
+    }
+
+    private static boolean hasEarlierData(ClusterState state, Observations seen) {
+        return EarlierData.concerns(state)
+                && state.instances().keySet().stream()
+                        .anyMatch(id -> seen.node(id)
+                                .word()
+                                .flatMap(report -> report.postgres().system())
+                                .isPresent());
+    }
+
+    /** Whether the declaration is outdated too, which only {@code apply} can repair. */
+    public static boolean needsInventory(ClusterState state, Observations seen) {
+        return state.isOutdated() || newerConfiguration(state, seen).isPresent();
+    }
+
+    /** The newest configuration on the hosts that this journal has neither issued nor replaced. */
+    static Optional<NewerConfiguration> newerConfiguration(ClusterState state, Observations seen) {
+        var newest = Optional.<NewerConfiguration>empty();
+        for (var node : seen.nodes().values()) {
+            var found = node.report().flatMap(AgentReport::newerConfiguration);
+            if (found.isPresent()
+                    && state.replacesUntil().filter(found.get()::isReplacedBy).isEmpty()
+                    && newest.map(NewerConfiguration::issuedAt)
+                            .filter(found.get()::isReplacedBy)
+                            .isEmpty()) {
+                newest = found;
+            }
+        }
+        return newest;
+    }
+
+    /** Of the journal, etcd and the agents. An epoch is in the journal before it is anywhere else. */
+    static Epoch highestEpoch(ClusterState state, Observations seen) {
+        var highest = state.epoch().isBefore(seen.recordedEpoch()) ? seen.recordedEpoch() : state.epoch();
+        for (var node : seen.nodes().values()) {
+            var accepted = node.report().map(AgentReport::accepted).orElse(Epoch.NONE);
+            highest = highest.isBefore(accepted) ? accepted : highest;
+        }
+        return highest;
+    }
+
+    /** Who acquired the last epoch in etcd, whether or not it still holds the leader key. */
+    public static Optional<String> lastHolder(Observations seen) {
+        return switch (seen.key()) {
+            case LeaderKey.Held held -> Optional.of(held.holder());
+            case LeaderKey.Absent absent -> absent.lastHolder();
+            case LeaderKey.Unknown _ -> Optional.empty();
+        };
+    }
+}

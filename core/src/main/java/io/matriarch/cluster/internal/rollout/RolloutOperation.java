@@ -1,0 +1,78 @@
+package io.matriarch.cluster.internal.rollout;
+
+import io.matriarch.cluster.internal.Admission;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation;
+import io.matriarch.cluster.internal.Operation.Ending;
+import io.matriarch.cluster.internal.Operation.Progress;
+import io.matriarch.cluster.internal.common.MemberNames;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.cluster.Rollout;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.RestartScope;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A parameter rollout, a rolling restart or a minor upgrade. */
+public record RolloutOperation(DecisionContext context, Rollout rollout) implements Operation {
+
+    public static Stream<RolloutOperation> in(DecisionContext context) {
+        return context.state().rollout().stream().map(rollout -> new RolloutOperation(context, rollout));
+    }
+
+    @Override
+    public OperationId id() {
+        return rollout.operation();
+    }
+
+    @Override
+    public String kind() {
+        return rollout.restart()
+                .map(plan -> plan.scope() == RestartScope.OUTDATED ? "minor-upgrade" : "rolling-restart")
+                .orElse("rollout");
+    }
+
+    @Override
+    public String title() {
+        return "a " + rollout.words();
+    }
+
+    @Override
+    public Admission.Stage stage() {
+        return Admission.Stage.MEMBER_BY_MEMBER;
+    }
+
+    @Override
+    public ApiRole role() {
+        return rollout.restart().isPresent() ? ApiRole.OPERATOR : ApiRole.ADMIN;
+    }
+
+    @Override
+    public boolean includes(Operation other) {
+        return rollout.turns().values().stream()
+                .anyMatch(turn -> turn.operation().equals(other.id()));
+    }
+
+    @Override
+    public Progress progress() {
+        var last = rollout.turns().entrySet().stream()
+                .max(Comparator.comparing(turn -> turn.getValue().at()));
+        var unreachable = context.members(id -> !context.seen().node(id).isAttached());
+        var waitsFor = last.map(turn -> turn.getKey() + " to be back from its restart")
+                .orElse("every member to reload its parameters and to stream");
+        return new Progress(
+                last.isPresent() ? "restarting" : "reloading",
+                rollout.lastStepAt(),
+                waitsFor + (unreachable.isEmpty() ? "" : "; unreachable: " + MemberNames.names(unreachable)),
+                context.deadline(rollout.lastStepAt(), RolloutProgress.PATIENCE),
+                "it is aborted");
+    }
+
+    @Override
+    public Optional<Ending> abort() {
+        return Optional.of(Ending.atOnce(
+                "nothing; the current step is finished, and the other members are not restarted",
+                rollout.abandoned(Ending.BY_OPERATOR, context.now())));
+    }
+}

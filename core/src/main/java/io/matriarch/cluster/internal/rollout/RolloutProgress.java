@@ -1,0 +1,335 @@
+package io.matriarch.cluster.internal.rollout;
+
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.Streaming;
+import io.matriarch.cluster.internal.common.OwnAccord;
+import io.matriarch.cluster.internal.common.StandbyCondition;
+import io.matriarch.cluster.internal.common.Versions;
+import io.matriarch.failover.NodeView;
+import io.matriarch.failover.Observations;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.ParameterReport;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.cluster.Rollout;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.RolloutCompleted;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.spec.RestartPlan;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Brings other parameters to a cluster that goes on serving; asked only while the leader is well. Nobody is restarted before all have
+ * read them and none refuses one. Then standbys are, one at a time, and the next only when the last streams again; the leader comes at the
+ * end, and hands over to one that is through with it.
+ *
+ * <p>A standby does not start with fewer connections than its primary has, and some other settings are like that. Where less is declared,
+ * standbys keep what they have ({@link ParameterReport#held}), the leader is restarted where it is, and they follow.
+ *
+ * <p>A rolling restart or a minor upgrade is the same, with a {@link RestartPlan} that names further instances to restart.
+ */
+public final class RolloutProgress {
+
+    /** An instance that is not back by then will not be soon, and somebody should look at it. */
+    static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    /** Once with what is more than before, once with what is less. */
+    private static final int MOST_TURNS = 2;
+
+    private final ClusterState state;
+    private final Leadership leader;
+    private final Observations seen;
+    private final Instant now;
+    private final IdGenerator ids;
+    private final Rollout rollout;
+
+    private RolloutProgress(
+            ClusterState state, Leadership leader, Observations seen, Instant now, IdGenerator ids, Rollout rollout) {
+        this.state = state;
+        this.leader = leader;
+        this.seen = seen;
+        this.now = now;
+        this.ids = ids;
+        this.rollout = rollout;
+    }
+
+    public static List<ClusterEvent> events(
+            ClusterState state, Leadership leader, Observations seen, Instant now, IdGenerator ids) {
+        return state.rollout()
+                .map(rollout -> new RolloutProgress(state, leader, seen, now, ids, rollout).next())
+                .orElse(List.of());
+    }
+
+    private List<ClusterEvent> next() {
+        return failure()
+                .or(this::refusal)
+                .or(this::wrongVersion)
+                .map(this::giveUp)
+                .or(() -> missing().map(this::await))
+                .or(this::nextStandby)
+                .or(this::leaderAtLast)
+                .orElseGet(() -> List.of(new RolloutCompleted(
+                        rollout.operation(),
+                        rollout.turns().entrySet().stream()
+                                .filter(turn -> turn.getValue().failure().isEmpty())
+                                .map(Map.Entry::getKey)
+                                .toList(),
+                        rollout.restart().map(RestartPlan::scope),
+                        now)));
+    }
+
+    private Optional<String> failure() {
+        return rollout.turns().entrySet().stream()
+                .filter(turn -> state.instance(turn.getKey()).isPresent())
+                .flatMap(turn ->
+                        turn
+                                .getValue()
+                                .failure()
+                                .map(why -> "%s was not restarted: %s".formatted(turn.getKey(), why))
+                                .stream())
+                .findFirst();
+    }
+
+    private Optional<String> refusal() {
+        return instances()
+                .flatMap(instance ->
+                        parameters(instance.id())
+                                .filter(parameters -> parameters.isOf(state.settingsOf(instance.id())))
+                                .stream()
+                                .flatMap(parameters -> parameters.refused().entrySet().stream())
+                                .map(refused -> "%s = '%s' was rejected by PostgreSQL on %s: %s"
+                                        .formatted(
+                                                refused.getKey(),
+                                                state.settingsOf(instance.id())
+                                                        .parameters()
+                                                        .getOrDefault(refused.getKey(), ""),
+                                                instance.id(),
+                                                refused.getValue())))
+                .findFirst();
+    }
+
+    /** The packages were changed again, and a restart would not lead to the planned version. */
+    private Optional<String> wrongVersion() {
+        return rollout.restart()
+                .flatMap(RestartPlan::version)
+                .flatMap(planned -> instances()
+                        .map(InstanceState::id)
+                        .filter(this::isOwedARestart)
+                        .flatMap(id -> Versions.installed(seen.node(id))
+                                .filter(installed -> !installed.equals(planned))
+                                .map(installed ->
+                                        "%s now has PostgreSQL %s installed, not %s".formatted(id, installed, planned))
+                                .stream())
+                        .findFirst());
+    }
+
+    /** Whether the plan still calls for its restart. An upgrade goes by the version that runs, whatever was tried. */
+    private boolean isOwedARestart(InstanceId id) {
+        return rollout.restart()
+                .filter(plan -> plan.includes(id))
+                .filter(plan -> switch (plan.scope()) {
+                    case ALL -> !rollout.turns().containsKey(id);
+                    case PENDING -> parameters(id).isEmpty();
+                    case OUTDATED -> !Versions.running(seen.node(id)).equals(plan.version());
+                })
+                .isPresent();
+    }
+
+    /** For whom the next step has to wait. */
+    private Optional<String> missing() {
+        return instances().flatMap(instance -> missing(instance).stream()).findFirst();
+    }
+
+    /** Whoever is lost, and not by us, is not waited for: it reads its configuration when it starts again. */
+    private Optional<String> missing(InstanceState instance) {
+        var id = instance.id();
+        if (rollout.turns().containsKey(id) && !isBack(instance)) {
+            return Optional.of("%s has not recovered from its restart: %s".formatted(id, describe(id)));
+        }
+        if (isOwedARestart(id)
+                && !state.isLedBy(id)
+                && !(isBack(instance) && instance.membership() == Membership.JOINED)) {
+            return Optional.of("%s is not ready for its restart: %s".formatted(id, describe(id)));
+        }
+        var isUpToDate = parameters(id)
+                .filter(parameters -> parameters.isOf(state.settingsOf(id)))
+                .isPresent();
+        return instance.membership() != Membership.JOINED || isUpToDate
+                ? Optional.empty()
+                : Optional.of("%s has not reloaded the declared parameters".formatted(id));
+    }
+
+    private boolean isBack(InstanceState instance) {
+        return instance.task().isEmpty()
+                && parameters(instance.id()).isPresent()
+                && (state.isLedBy(instance.id()) || StandbyCondition.isInPlace(state, seen, instance));
+    }
+
+    private String describe(InstanceId id) {
+        var node = seen.node(id);
+        if (!node.isAttached()) {
+            return "its agent is unreachable";
+        }
+        return node.report()
+                .flatMap(report -> report.obstacle())
+                .or(() -> node.postgres().flatMap(PostgresReport::failure))
+                .orElseGet(() -> node.isRunningStandby() ? "it is not streaming" : "PostgreSQL is not running");
+    }
+
+    private Optional<List<ClusterEvent>> nextStandby() {
+        var leaderIsThrough =
+                parameters(leader.instance()).filter(this::isThrough).isPresent();
+        return instances()
+                .filter(instance -> !state.isLedBy(instance.id()) && instance.membership() == Membership.JOINED)
+                .filter(instance -> parameters(instance.id())
+                        .filter(mine ->
+                                isOwedARestart(instance.id()) || mine.waits() || (leaderIsThrough && !isThrough(mine)))
+                        .isPresent())
+                .findFirst()
+                .map(instance -> isEnoughWithout(instance.id())
+                        ? restart(instance.id())
+                        : await("too few other standbys are streaming to restart %s".formatted(instance.id())));
+    }
+
+    /** So that somebody could take over, and so that in quorum mode writes do not wait; the only standby has to go all the same. */
+    private boolean isEnoughWithout(InstanceId id) {
+        var others = instances()
+                .filter(other -> StandbyCondition.delay(state, other).isEmpty()
+                        && !other.spec().patroni().nostream())
+                .map(InstanceState::id)
+                .filter(other -> !other.equals(id) && !state.isLedBy(other))
+                .toList();
+        var streaming = others.stream()
+                .filter(other -> Streaming.isConfirmed(state, seen, other))
+                .count();
+        var needed = state.isQuorum() ? Math.max(1, state.standbys().acknowledgements()) : 1;
+        return streaming >= Math.min(needed, others.size());
+    }
+
+    /**
+     * A switchover takes a fraction of the time that a server needs to stop and to start, and clients of a pooler do not notice it. Only
+     * where nobody else has the parameters the leader is restarted where it is.
+     */
+    private Optional<List<ClusterEvent>> leaderAtLast() {
+        if (isDone(leader.instance())) {
+            return Optional.empty();
+        }
+        var successors = instances()
+                .filter(instance ->
+                        !state.isLedBy(instance.id()) && instance.spec().mayLead())
+                .map(InstanceState::id)
+                .filter(id -> Streaming.isConfirmed(state, seen, id))
+                .filter(this::isDone)
+                .sorted(Comparator.comparing(
+                                (InstanceId id) -> seen.node(id).position().orElse(Lsn.ZERO))
+                        .reversed())
+                .toList();
+        if (successors.isEmpty()
+                && rollout.restart().filter(plan -> !plan.inPlace()).isPresent()) {
+            return Optional.of(await("no standby is ready to take over from %s".formatted(leader.instance())));
+        }
+        if (successors.isEmpty()) {
+            return Optional.of(
+                    seen.key() instanceof LeaderKey.Unknown(var why)
+                            ? await("etcd is unreachable, so %s could not reacquire the leader key after a restart: %s"
+                                    .formatted(leader.instance(), why))
+                            : restart(leader.instance()));
+        }
+        var reason = rollout.restart()
+                .map(RestartPlan::title)
+                .orElseGet(() -> "%s requires a restart of %s, the last instance with a pending restart"
+                        .formatted(waiting(), leader.instance()));
+        var best = carriedOut(new ClusterCommand.Switchover(Optional.empty()), reason);
+        return Optional.of(
+                best.stream().allMatch(event -> leadsTo(successors, event))
+                        ? best
+                        : carriedOut(new ClusterCommand.Switchover(Optional.of(successors.getFirst())), reason));
+    }
+
+    private boolean isDone(InstanceId id) {
+        return parameters(id).filter(this::isThrough).isPresent() && !isOwedARestart(id);
+    }
+
+    private static boolean leadsTo(List<InstanceId> successors, ClusterEvent event) {
+        return !(event instanceof SwitchoverStarted started) || successors.contains(started.to());
+    }
+
+    private List<ClusterEvent> restart(InstanceId id) {
+        var turn = Optional.ofNullable(rollout.turns().get(id));
+        if (turn.filter(before -> before.times() >= MOST_TURNS).isPresent()) {
+            return giveUp("%s still %s after it was restarted"
+                    .formatted(id, isOwedARestart(id) ? "runs its old version" : "has a pending restart"));
+        }
+        var names = parameters(id)
+                .map(mine -> String.join(", ", mine.waits() ? mine.pending().keySet() : mine.held()))
+                .orElse("");
+        return carriedOut(
+                new ClusterCommand.Restart(id),
+                rollout.restart()
+                        .map(RestartPlan::title)
+                        .orElse("the change of %s requires a restart".formatted(names)));
+    }
+
+    private String waiting() {
+        return parameters(leader.instance())
+                .map(mine -> String.join(", ", mine.pending().keySet()))
+                .orElse("");
+    }
+
+    private List<ClusterEvent> carriedOut(ClusterCommand command, String reason) {
+        return switch (OwnAccord.decide(state, command, reason, seen, now, ids)) {
+            case Decision.Accepted accepted -> accepted.events();
+            case Decision.Refused refused -> await(refused.refusal().sentence());
+        };
+    }
+
+    /** What is missing may come by itself; an orchestrator that has just recovered has not heard anybody yet. */
+    private List<ClusterEvent> await(String what) {
+        var since = rollout.lastStepAt().isAfter(seen.startedAt()) ? rollout.lastStepAt() : seen.startedAt();
+        return now.isBefore(since.plus(PATIENCE))
+                ? List.of()
+                : giveUp("%s (timed out after %d minutes)".formatted(what, PATIENCE.toMinutes()));
+    }
+
+    private List<ClusterEvent> giveUp(String why) {
+        return List.of(rollout.abandoned(why, now));
+    }
+
+    private Stream<InstanceState> instances() {
+        return state.instances().values().stream();
+    }
+
+    /** Of a server that runs and can be asked. */
+    private Optional<ParameterReport> parameters(InstanceId id) {
+        return Optional.of(seen.node(id))
+                .filter(NodeView::isAttached)
+                .flatMap(NodeView::postgres)
+                .flatMap(PostgresReport::parameters);
+    }
+
+    private boolean isThrough(ParameterReport parameters) {
+        return !parameters.waits() && !awaitsLowerValue(state, seen, parameters);
+    }
+
+    /** No restart changes what a standby keeps because of an external upstream, or of ALTER SYSTEM on the primary. */
+    public static boolean awaitsLowerValue(ClusterState state, Observations seen, ParameterReport standby) {
+        var primary = state.leader()
+                .flatMap(leader -> seen.node(leader.instance()).postgres())
+                .flatMap(PostgresReport::parameters)
+                .orElse(ParameterReport.NONE);
+        return !state.isStandby() && !standby.held().stream().allMatch(primary::keepsOverride);
+    }
+}

@@ -1,0 +1,78 @@
+package io.matriarch.cluster.internal.rotation;
+
+import io.matriarch.cluster.internal.Admission;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation;
+import io.matriarch.cluster.internal.Operation.Ending;
+import io.matriarch.cluster.internal.Operation.Progress;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.PasswordRotation;
+import io.matriarch.protocol.event.PasswordRotationAbandoned;
+import io.matriarch.protocol.id.OperationId;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A rotation of the system passwords. */
+public record RotationOperation(DecisionContext context, PasswordRotation.Step step, Instant since)
+        implements Operation {
+
+    public static Stream<RotationOperation> in(DecisionContext context) {
+        return context.state().rotation().stream()
+                .flatMap(rotation -> rotation.runningSince().stream()
+                        .map(since -> new RotationOperation(context, rotation.step(), since)));
+    }
+
+    @Override
+    public OperationId id() {
+        return step.operation();
+    }
+
+    @Override
+    public String kind() {
+        return "rotation";
+    }
+
+    @Override
+    public String title() {
+        return "a password rotation";
+    }
+
+    @Override
+    public Admission.Stage stage() {
+        return Admission.Stage.ROTATION;
+    }
+
+    @Override
+    public Progress progress() {
+        var start = context.state()
+                .leader()
+                .map(Leadership::since)
+                .filter(since::isBefore)
+                .orElse(since);
+        var deadline = context.deadline(start, RotationProgress.TIMEOUT);
+        return step.switched()
+                ? new Progress(
+                        "switching",
+                        since,
+                        "the primary to change the passwords, and the agents to confirm",
+                        deadline,
+                        "it ends without the standbys that have not confirmed")
+                : new Progress(
+                        "distributing",
+                        since,
+                        "the agents to confirm that they know both passwords",
+                        deadline,
+                        "it is aborted, and no password is changed");
+    }
+
+    @Override
+    public Optional<Ending> abort() {
+        var outcome = step.switched()
+                ? "the new passwords stay, and the agents go on applying them"
+                : "no password was changed";
+        return Optional.of(Ending.atOnce(
+                "nothing; " + outcome,
+                new PasswordRotationAbandoned(id(), Ending.BY_OPERATOR + "; " + outcome, context.now())));
+    }
+}

@@ -1,0 +1,224 @@
+package io.matriarch.cluster.internal.upgrade;
+
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.common.LostHosts;
+import io.matriarch.cluster.internal.common.Relays;
+import io.matriarch.cluster.internal.common.StandbyCondition;
+import io.matriarch.failover.Observations;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.MajorUpgradeStarted;
+import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.protocol.upgrade.UpgradePlan;
+import io.matriarch.protocol.upgrade.UpgradeRequest;
+import io.matriarch.protocol.upgrade.UpgradeStep;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Decides the start, the confirmation and the rollback of a major upgrade. */
+public final class MajorUpgradeDecider {
+
+    private final ClusterState state;
+    private final Observations seen;
+    private final Instant now;
+    private final IdGenerator ids;
+
+    private MajorUpgradeDecider(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+        this.state = state;
+        this.seen = seen;
+        this.now = now;
+        this.ids = ids;
+    }
+
+    public static Decision decide(
+            ClusterState state, UpgradeRequest request, Observations seen, Instant now, IdGenerator ids) {
+        var decider = new MajorUpgradeDecider(state, seen, now, ids);
+        return switch (request) {
+            case UpgradeRequest.Start start -> decider.start(start);
+            case UpgradeRequest.Confirm _ -> decider.whenUndecided(decider::confirm);
+            case UpgradeRequest.Rollback _ ->
+                decider.cancel().orElseGet(() -> decider.whenUndecided(decider::rollBack));
+        };
+    }
+
+    private static Refusal busy(MajorUpgrade upgrade) {
+        return new Refusal.Busy("the upgrade to PostgreSQL " + upgrade.plan().to(), upgrade.operation());
+    }
+
+    /** What keeps the cluster from going offline now, a reason each. */
+    static List<String> obstacles(ClusterState state, Observations seen) {
+        var reasons = new ArrayList<String>();
+        if (state.handsOff().isPresent()) {
+            reasons.add("it is paused with --hands-off");
+        }
+        if (seen.key() instanceof LeaderKey.Unknown) {
+            reasons.add("etcd is unreachable");
+        }
+        for (var instance : state.instances().values()) {
+            if (seen.node(instance.id()).word().isEmpty()) {
+                reasons.add("the agent of %s is unreachable".formatted(instance.id()));
+            } else if (instance.task().isPresent()) {
+                reasons.add("a %s of %s is in progress"
+                        .formatted(instance.task().get().kind().word(), instance.id()));
+            } else if (!state.isLedBy(instance.id()) && !StandbyCondition.isInPlace(state, seen, instance)) {
+                reasons.add(instance.id() + " does not stream");
+            }
+        }
+        if (reasons.isEmpty() && !ClusterCondition.isAllWell(state, seen)) {
+            reasons.add("its primary is unhealthy, or another operation is in progress");
+        }
+        return reasons;
+    }
+
+    private Decision start(UpgradeRequest.Start request) {
+        if (state.isStandby()) {
+            return notReady("it is a standby cluster of %s; upgrade the upstream, then build it again"
+                    .formatted(state.upstream().orElseThrow()));
+        }
+        var obstacles = obstacles(state, seen);
+        if (!obstacles.isEmpty()) {
+            return notReady(String.join("; ", obstacles));
+        }
+        var primary = state.leader().orElseThrow().instance();
+        var from =
+                seen.node(primary).postgres().flatMap(PostgresReport::version).map(MajorUpgradeDecider::major);
+        if (from.isEmpty()) {
+            return notReady(primary + " has not reported its version yet");
+        }
+        if (from.get() == request.to()) {
+            return new Decision.Refused(
+                    new Refusal.NothingToDo("%s already runs PostgreSQL %s".formatted(state.name(), request.to())));
+        }
+        if (request.fallback().filter(id -> state.instance(id).isEmpty()).isPresent()) {
+            return new Decision.Refused(
+                    new Refusal.NoSuchInstance(state.name(), request.fallback().get()));
+        }
+        var fallback = request.noFallback()
+                ? Optional.<InstanceId>empty()
+                : request.fallback().or(this::bestFallback);
+        var plan = new UpgradePlan(from.get(), request.to(), primary, fallback, request.dryRun(), request.dropSlots());
+        var contradictions = contradictions(plan, request);
+        if (!contradictions.isEmpty()) {
+            return new Decision.Refused(new Refusal.Contradiction(contradictions));
+        }
+        var operation = ids.next();
+        return new Decision.Accepted(Optional.of(operation), List.of(new MajorUpgradeStarted(operation, plan, now)));
+    }
+
+    /** A running server reports server_version_num, a stopped one its major version. */
+    private static int major(int version) {
+        return version < 1000 ? version : version / 10_000;
+    }
+
+    private List<String> contradictions(UpgradePlan plan, UpgradeRequest.Start request) {
+        var reasons = new ArrayList<String>();
+        if (plan.to() < plan.from()) {
+            reasons.add("%s runs PostgreSQL %s, and pg_upgrade cannot downgrade to %s"
+                    .formatted(state.name(), plan.from(), plan.to()));
+        }
+        if (plan.fallback().isEmpty() && !request.noFallback()) {
+            reasons.add("no standby can be kept as the fallback; add one, or upgrade with --no-fallback");
+        }
+        plan.fallback()
+                .filter(id -> !mayBeFallback(state.instance(id).orElseThrow()))
+                .ifPresent(id -> reasons.add(
+                        "%s cannot be the fallback: that takes a standby that is eligible for promotion, is not delayed, and has no standby streaming from it"
+                                .formatted(id)));
+        if (state.isQuorum()
+                && !state.standbys().isEmpty()
+                && plan.fallback().filter(id -> !leavesAnAcknowledger(id)).isPresent()) {
+            reasons.add((SyncPolicy.of(state.settings()).strict()
+                            ? "with pg_rpo 0 writes need"
+                            : "with pg_rpo 0 an upgrade needs")
+                    + " a synchronous standby besides the fallback; add one, or upgrade with --no-fallback");
+        }
+        return reasons;
+    }
+
+    private Optional<InstanceId> bestFallback() {
+        var candidates = state.instances().values().stream()
+                .filter(this::mayBeFallback)
+                .map(InstanceState::id)
+                .toList()
+                .reversed();
+        return candidates.stream()
+                .filter(this::leavesAnAcknowledger)
+                .findFirst()
+                .or(() -> candidates.stream().findFirst());
+    }
+
+    private boolean mayBeFallback(InstanceState instance) {
+        return !state.isLedBy(instance.id())
+                && instance.spec().mayLead()
+                && instance.spec().delay().isEmpty()
+                && state.instances().keySet().stream()
+                        .flatMap(id -> Relays.of(state, id).stream())
+                        .noneMatch(relay -> relay.id().equals(instance.id()));
+    }
+
+    private boolean leavesAnAcknowledger(InstanceId fallback) {
+        return !state.standbys().without(fallback).isEmpty();
+    }
+
+    private Optional<Decision> cancel() {
+        return state.majorUpgrade()
+                .flatMap(upgrade -> MajorUpgradeProgress.cancel(state, seen, now, ids)
+                        .or(() -> new OfflineUpgrade(state, seen, now, ids).admitDiffering())
+                        .map(events -> new Decision.Accepted(Optional.of(upgrade.operation()), events)));
+    }
+
+    private Decision whenUndecided(Function<MajorUpgrade, Decision> decision) {
+        return state.majorUpgrade()
+                .filter(upgrade -> upgrade.phase() != UpgradePhase.CLOSING)
+                .map(upgrade ->
+                        upgrade.phase().mayRollBack() ? decision.apply(upgrade) : new Decision.Refused(busy(upgrade)))
+                .orElseGet(() -> new Decision.Refused(new Refusal.NothingToDo(
+                        "%s has no major upgrade that waits for confirmation".formatted(state.name()))));
+    }
+
+    /** With a member lost, the steps after the start may wait for the fallback's acknowledgements, so it is let in ahead of their end. */
+    private Decision confirm(MajorUpgrade upgrade) {
+        var context = new DecisionContext(state, seen, now, ids);
+        var fallback =
+                upgrade.plan().fallback().filter(id -> upgrade.holds(id) && LostHosts.isUntouched(upgrade, id)).stream()
+                        .toList();
+        var isEarly = upgrade.phase() != UpgradePhase.UNCONFIRMED;
+        if (isEarly
+                && (fallback.isEmpty()
+                        || context.members(id -> !seen.node(id).isAttached()).isEmpty())) {
+            return new Decision.Refused(busy(upgrade));
+        }
+        if (!fallback.isEmpty() && !context.primaryServes()) {
+            return notReady("no primary runs on PostgreSQL %s, so the fallback may have the only data"
+                    .formatted(upgrade.plan().to()));
+        }
+        var operation = isEarly ? upgrade.operation() : ids.next();
+        var event = new UpgradeMove(state, isEarly ? upgrade.phase() : UpgradePhase.CONFIRMING)
+                .as(operation)
+                .order(fallback, UpgradeStep.LINK)
+                .at(now, "confirmed" + (fallback.isEmpty() ? "" : "; upgrading the fallback " + fallback.getFirst()));
+        return new Decision.Accepted(Optional.of(operation), List.of(event));
+    }
+
+    private Decision rollBack(MajorUpgrade upgrade) {
+        var rollback = new UpgradeRollback(new DecisionContext(state, seen, now, ids), upgrade);
+        return rollback.obstacle().map(this::notReady).orElseGet(() -> Endings.accepted(rollback.start()));
+    }
+
+    private Decision notReady(String why) {
+        return new Decision.Refused(new Refusal.NotReady(state.name(), why));
+    }
+}

@@ -1,0 +1,111 @@
+package io.matriarch.cluster.internal.upgrade;
+
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.protocol.upgrade.UpgradeStep;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Builds the next {@link MajorUpgradeAdvanced}; what is not changed stays as the state has it. */
+final class UpgradeMove {
+
+    private final ClusterState state;
+    private final UpgradePhase phase;
+    private final SortedSet<InstanceId> held;
+    private final SortedMap<InstanceId, UpgradeStep> orders;
+    private OperationId operation;
+    private Epoch epoch;
+    private Optional<Lsn> endOfWal = Optional.empty();
+    private Optional<String> failure = Optional.empty();
+    private Optional<MajorUpgradeAdvanced.Primary> primary = Optional.empty();
+
+    UpgradeMove(ClusterState state, UpgradePhase phase) {
+        var upgrade = state.majorUpgrade().orElseThrow();
+        this.state = state;
+        this.phase = phase;
+        held = new TreeSet<>(upgrade.held());
+        orders = new TreeMap<>(upgrade.orders());
+        operation = upgrade.operation();
+        epoch = state.epoch();
+    }
+
+    UpgradeMove as(OperationId other) {
+        operation = other;
+        return this;
+    }
+
+    /** Agents refuse what was said before from then on. */
+    UpgradeMove inNextEpoch(Observations seen) {
+        epoch = seen.nextAfter(state.epoch());
+        return this;
+    }
+
+    UpgradeMove hold(Collection<InstanceId> instances) {
+        held.addAll(instances);
+        return this;
+    }
+
+    UpgradeMove release(Collection<InstanceId> instances) {
+        held.removeAll(instances);
+        return this;
+    }
+
+    UpgradeMove order(Collection<InstanceId> instances, UpgradeStep step) {
+        instances.forEach(id -> orders.put(id, step));
+        return this;
+    }
+
+    /** Withdraws the orders of all instances that run. */
+    UpgradeMove onlyOrdersOfHeld() {
+        orders.keySet().retainAll(held);
+        return this;
+    }
+
+    UpgradeMove withoutOrders() {
+        orders.clear();
+        return this;
+    }
+
+    /** The end of the upgrade: a held instance cleans up once it is released. */
+    UpgradeMove cleaning() {
+        return order(
+                state.instances().keySet().stream()
+                        .filter(id -> !held.contains(id))
+                        .toList(),
+                UpgradeStep.CLEAN);
+    }
+
+    UpgradeMove endingAt(Lsn end) {
+        endOfWal = Optional.of(end);
+        return this;
+    }
+
+    UpgradeMove failing(String why) {
+        failure = Optional.of(why);
+        return this;
+    }
+
+    UpgradeMove ledBy(InstanceId instance, SystemIdentifier system, int version, Timeline timeline) {
+        primary = Optional.of(new MajorUpgradeAdvanced.Primary(instance, system, version, timeline));
+        return release(List.of(instance));
+    }
+
+    MajorUpgradeAdvanced at(Instant now, String summary) {
+        return new MajorUpgradeAdvanced(
+                operation, phase, epoch, held, orders, summary, endOfWal, failure, primary, now);
+    }
+}

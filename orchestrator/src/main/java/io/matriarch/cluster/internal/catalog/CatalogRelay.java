@@ -1,0 +1,33 @@
+package io.matriarch.cluster.internal.catalog;
+
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.InstanceId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/** Sends the primary the open generation of the catalog, and repeats it, since a message is dropped while there is no link. */
+public final class CatalogRelay {
+
+    private static final Duration REPEAT = Duration.ofSeconds(2);
+
+    private final BiConsumer<InstanceId, ToAgent> send;
+    private Optional<ToAgent.ChangeCatalog> sent = Optional.empty();
+    private Instant sentAt = Instant.MIN;
+
+    public CatalogRelay(BiConsumer<InstanceId, ToAgent> send) {
+        this.send = send;
+    }
+
+    public void direct(ClusterState state, Observations seen, Instant now) {
+        var message = CatalogProgress.message(state, seen, now);
+        if (message.isPresent() && (!message.equals(sent) || !now.isBefore(sentAt.plus(REPEAT)))) {
+            sentAt = now;
+            send.accept(state.leader().orElseThrow().instance(), message.get());
+        }
+        sent = message;
+    }
+}

@@ -1,0 +1,88 @@
+package io.matriarch.cluster.internal.handover;
+
+import io.matriarch.cluster.HandoverProgress;
+import io.matriarch.cluster.HandoverProgress.Next;
+import io.matriarch.cluster.HandoverProgress.Outcome;
+import io.matriarch.cluster.HandoverWork;
+import io.matriarch.cluster.Reaction;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Handover;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.id.IdGenerator;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Has the steps of an adoption or a release carried out, one at a time. Part of the cluster actor: not to be touched from anywhere else. */
+public final class HandoverDriver {
+
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(3);
+
+    private record Result(Handover of, Outcome outcome) {
+
+        /** A command may have replaced the handover meanwhile. */
+        boolean belongsTo(Handover current) {
+            return of.operation().equals(current.operation())
+                    && of.step() == current.step()
+                    && of.moved().equals(current.moved());
+        }
+    }
+
+    private final HandoverWork work;
+    private final Consumer<Runnable> inActor;
+
+    private boolean performing;
+    private Optional<Result> result = Optional.empty();
+    private Instant notBefore = Instant.MIN;
+
+    /** @param inActor runs something in the actor's turn, after which the actor reacts */
+    public HandoverDriver(HandoverWork work, Consumer<Runnable> inActor) {
+        this.work = work;
+        this.inActor = inActor;
+    }
+
+    /** What takes the place of all other reactions; empty where they go on. */
+    public Optional<Reaction> react(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+        return state.handover()
+                .map(handover -> {
+                    var recovery = new HandoverRecovery(new DecisionContext(state, seen, now, ids), handover).events();
+                    return recovery.isEmpty() ? events(state, handover, seen, now) : recovery;
+                })
+                .filter(events -> !events.isEmpty() || ClusterCondition.suspendsFailover(state))
+                .map(events -> new Reaction(events, new TreeSet<>()));
+    }
+
+    private List<ClusterEvent> events(ClusterState state, Handover handover, Observations seen, Instant now) {
+        var progress = new HandoverProgress(state, seen, now);
+        var outcome = result.filter(last -> last.belongsTo(handover)).map(Result::outcome);
+        result = Optional.empty();
+        if (outcome.isPresent()) {
+            notBefore = outcome.get() instanceof Outcome.Failed || outcome.get() instanceof Outcome.Lost
+                    ? now.plus(RETRY_AFTER)
+                    : now;
+            return progress.finished(outcome.get());
+        }
+        if (performing || now.isBefore(notBefore)) {
+            return List.of();
+        }
+        return switch (progress.next()) {
+            case Next.Persist(var events) -> events;
+            case Next.Perform _ -> {
+                performing = true;
+                work.perform(
+                        state,
+                        ended -> inActor.accept(() -> {
+                            performing = false;
+                            result = Optional.of(new Result(handover, ended));
+                        }));
+                yield List.of();
+            }
+        };
+    }
+}

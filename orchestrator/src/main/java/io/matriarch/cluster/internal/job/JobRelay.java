@@ -1,0 +1,50 @@
+package io.matriarch.cluster.internal.job;
+
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.job.JobOrders;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/** Sends each agent its job orders: when they change, and again now and then, since a message is dropped while there is no link. */
+public final class JobRelay {
+
+    private static final Duration REPEAT = Duration.ofSeconds(5);
+
+    private final BiConsumer<InstanceId, ToAgent> send;
+    private final SortedMap<InstanceId, Sent> sent = new TreeMap<>();
+
+    private record Sent(JobOrders orders, Instant at) {}
+
+    public JobRelay(BiConsumer<InstanceId, ToAgent> send) {
+        this.send = send;
+    }
+
+    public void direct(ClusterState state, Observations seen, Instant now) {
+        if (state.isOutdated()) {
+            return;
+        }
+        var wanted = JobDirectives.of(DecisionContext.preview(state, seen, now));
+        sent.forEach((id, last) -> {
+            if (!wanted.containsKey(id) && !last.orders().equals(JobOrders.NONE)) {
+                send.accept(id, new ToAgent.Jobs(JobOrders.NONE));
+            }
+        });
+        sent.keySet().retainAll(wanted.keySet());
+        wanted.forEach((id, orders) -> {
+            var last = sent.get(id);
+            if (last == null
+                    || !last.orders().equals(orders)
+                    || !now.isBefore(last.at().plus(REPEAT))) {
+                sent.put(id, new Sent(orders, now));
+                send.accept(id, new ToAgent.Jobs(orders));
+            }
+        });
+    }
+}

@@ -1,0 +1,47 @@
+package io.matriarch.cluster.internal.upgrade;
+
+import io.matriarch.cluster.UpgradeOrders;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.upgrade.UpgradeMessage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/** Sends the outstanding steps of a major upgrade, again and again until they are answered. Part of the actor. */
+public final class UpgradeRelay {
+
+    private static final Duration REPEAT_AFTER = Duration.ofSeconds(2);
+
+    private record Sent(UpgradeMessage order, Instant at) {}
+
+    private final BiConsumer<InstanceId, ToAgent> agents;
+    private final Map<InstanceId, Sent> sent = new TreeMap<>();
+
+    public UpgradeRelay(BiConsumer<InstanceId, ToAgent> agents) {
+        this.agents = agents;
+    }
+
+    public void direct(ClusterState state, Instant now) {
+        if (state.majorUpgrade().isEmpty()) {
+            return;
+        }
+        UpgradeOrders.outstanding(state).forEach((id, order) -> {
+            var last = sent.get(id);
+            if (last == null
+                    || !last.order().equals(order)
+                    || !now.isBefore(last.at().plus(REPEAT_AFTER))) {
+                sent.put(id, new Sent(order, now));
+                agents.accept(id, new ToAgent.Upgrade(order));
+            }
+        });
+    }
+
+    /** Passes on what one agent has for another. */
+    public void forward(ClusterState state, InstanceId from, UpgradeMessage message) {
+        UpgradeOrders.recipient(state, from, message).ifPresent(to -> agents.accept(to, new ToAgent.Upgrade(message)));
+    }
+}

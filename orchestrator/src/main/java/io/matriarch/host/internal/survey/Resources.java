@@ -1,0 +1,26 @@
+package io.matriarch.host.internal.survey;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+
+/** The scripts and units that this package sends to hosts. */
+public final class Resources {
+
+    public static final String PROBE = read("probe.sh");
+    public static final String CHANGE = read("change.sh");
+    public static final String WRITE_SECRET = read("write-secret.sh");
+    public static final String ETCD_CERTIFICATES = read("etcd-certificates.sh");
+    public static final String ETCD_UNIT = read("matriarch-etcd.service");
+
+    private Resources() {}
+
+    private static String read(String file) {
+        try (var in = Objects.requireNonNull(Resources.class.getResourceAsStream(file), file)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+}

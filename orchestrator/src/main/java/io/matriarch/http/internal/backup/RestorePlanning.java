@@ -1,0 +1,98 @@
+package io.matriarch.http.internal.backup;
+
+import io.matriarch.cluster.ClusterDecider;
+import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.explain.IncidentLog;
+import io.matriarch.http.internal.explain.IncidentLogs;
+import io.matriarch.http.internal.route.Fault;
+import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.Rejection;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.recovery.internal.RestorePlan;
+import io.matriarch.recovery.internal.RestorePlanner;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Collects what a {@link RestorePlanner} needs: the journal's timelines, and the repositories as the agents read them now. */
+public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, InstantSource clock) {
+
+    public CompletionStage<DecisionContext> context(ClusterName cluster) {
+        return gateway.view(cluster)
+                .thenApply(view ->
+                        DecisionContext.of(view.orElseThrow(() -> Journal.noSuchCluster(cluster)), clock.instant()));
+    }
+
+    /**
+     * The planner for those hosts, the preferred one first.
+     *
+     * @param archivesFirst whether the primary is to archive its current WAL segment before any host reads
+     */
+    public CompletionStage<RestorePlanner> planner(ClusterState state, List<InstanceId> hosts, boolean archivesFirst) {
+        var answers = new ConcurrentHashMap<InstanceId, Catalog>();
+        var primary = state.leader().map(Leadership::instance).filter(_ -> archivesFirst).stream()
+                .toList();
+        return read(primary, true, answers)
+                .thenCompose(_ ->
+                        read(hosts.stream().filter(id -> !primary.contains(id)).toList(), false, answers))
+                .thenCompose(_ -> logs.ask(state.name(), IncidentLog::timelines))
+                .thenApply(log -> {
+                    var catalogs = new LinkedHashMap<InstanceId, Catalog>();
+                    hosts.forEach(id -> catalogs.put(id, answers.get(id)));
+                    return new RestorePlanner(
+                            catalogs,
+                            log,
+                            archive -> log.periods().stream()
+                                    .anyMatch(period -> period.system().equals(archive.system())));
+                });
+    }
+
+    private CompletionStage<Void> read(
+            List<InstanceId> hosts, boolean archivesFirst, Map<InstanceId, Catalog> answers) {
+        return CompletableFuture.allOf(hosts.stream()
+                .map(id -> gateway.catalog(id, archivesFirst)
+                        .thenAccept(catalog -> answers.put(id, catalog))
+                        .toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** @throws Rejection if no backup leads there */
+    public RestorePlan best(ClusterName cluster, RestorePlanner planner, Restoration asked) {
+        return switch (planner.plan(asked)) {
+            case RestorePlanner.Choice.Found(var plans) -> plans.getFirst();
+            case RestorePlanner.Choice.None(var why) ->
+                throw new Rejection(
+                        Fault.NOT_RESTORABLE,
+                        "%s; `matriarch backups %s` shows what can be restored"
+                                .formatted(
+                                        asked.target() instanceof RecoveryTarget.Moment(var at)
+                                                        && at.isAfter(clock.instant())
+                                                ? at + " is in the future"
+                                                : why,
+                                        cluster));
+        };
+    }
+
+    /** The cluster's own objections come before the repositories are read. */
+    static Decision decide(DecisionContext context, ClusterCommand command) {
+        return ClusterDecider.decide(context.state(), command, context.seen(), context.now(), context.ids());
+    }
+
+    static Rejection rejection(Refusal refusal) {
+        return new Rejection(Fault.of(refusal), refusal.sentence());
+    }
+}

@@ -1,0 +1,195 @@
+package io.matriarch.http.internal.backup;
+
+import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.RunningOperations;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.http.internal.operation.AffectedClusters;
+import io.matriarch.http.internal.operation.CommandResource;
+import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Bodies;
+import io.matriarch.http.internal.route.Call;
+import io.matriarch.http.internal.route.Contract;
+import io.matriarch.http.internal.route.Fault;
+import io.matriarch.http.internal.route.Rejection;
+import io.matriarch.http.internal.route.Route;
+import io.matriarch.http.wire.RestoreRequest;
+import io.matriarch.http.wire.internal.RecoveryBody;
+import io.matriarch.http.wire.internal.RestorePlanBody;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.recovery.internal.RestorePlan;
+import io.matriarch.recovery.internal.RestorePlanner;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/** What can be restored, the plan of a restore, and the restore. */
+public record RestoreResource(RestorePlanning planning) {
+
+    public List<Route> routes() {
+        var affected = new AffectedClusters(planning.gateway());
+        return List.of(
+                Route.get("/v1/clusters/{name}/recovery", this::recovery)
+                        .as(Contract.of(
+                                        "Read the repositories: the ranges of time that can be restored, and every backup.")
+                                .returning(RecoveryBody.class, "Ranges and backups, oldest first.")),
+                Route.post("/v1/clusters/{name}/restore", affected.withStandbys(this::restore))
+                        .as(Contract.command(
+                                        "Restore the cluster to a point in time. Recovery runs in a separate data directory while the cluster stays online.")
+                                .reading(
+                                        RestoreRequest.class, "{\"to\":\"time\",\"target\":\"2026-01-02T03:04:05Z\"}")),
+                Route.post("/v1/clusters/{name}/restore/plan", affected.withStandbys(this::plan))
+                        .as(Contract.of(
+                                        "Show the host, backup and timeline of a restore, what it would discard and its expected time. The primary archives its current WAL segment; nothing else changes.")
+                                .reading(RestoreRequest.class, "{\"to\":\"time\",\"target\":\"2026-01-02T03:04:05Z\"}")
+                                .returning(RestorePlanBody.class, "The plan.")));
+    }
+
+    private CompletionStage<HttpResponse> recovery(Call call) {
+        return planning.context(call.allowing().cluster())
+                .thenCompose(context -> planning.planner(
+                        context.state(),
+                        primaryFirst(
+                                context,
+                                _ -> context.state()
+                                        .settings()
+                                        .around()
+                                        .backups()
+                                        .isPresent()),
+                        false))
+                .thenApply(planner -> Answers.json(200, RecoveryBody.of(planner)));
+    }
+
+    /** If no agent has answered, the one that restores chooses by its own repositories. */
+    private CompletionStage<HttpResponse> restore(Call call) {
+        var asked = command(call);
+        return planning.context(call.cluster())
+                .thenCompose(context -> planner(context, asked).thenCompose(planner -> {
+                    var commands = new CommandResource(planning.gateway());
+                    if (planner.catalogs().values().stream()
+                            .allMatch(catalog -> catalog.problem().isPresent())) {
+                        return commands.carryOut(_ -> asked).handle(call);
+                    }
+                    var plan = choose(context, planner, asked);
+                    return commands.carryOut(_ -> pinned(plan, asked), warnings(context, planner, plan, asked))
+                            .handle(call);
+                }));
+    }
+
+    private CompletionStage<HttpResponse> plan(Call call) {
+        var asked = command(call);
+        return planning.context(call.cluster()).thenCompose(context -> {
+            requireAccepted(context, asked);
+            return planner(context, asked).thenApply(planner -> {
+                var plan = choose(context, planner, asked);
+                var warnings = new ArrayList<>(warnings(context, planner, plan, asked));
+                RunningOperations.commitWarning(context.state(), requireAccepted(context, pinned(plan, asked)))
+                        .ifPresent(warnings::add);
+                return Answers.json(200, RestorePlanBody.of(context, asked.restoration(), plan, warnings));
+            });
+        });
+    }
+
+    private static List<ClusterEvent> requireAccepted(DecisionContext context, ClusterCommand command) {
+        return switch (RestorePlanning.decide(context, command)) {
+            case Decision.Accepted accepted -> accepted.events();
+            case Decision.Refused(var refusal) -> throw RestorePlanning.rejection(refusal);
+        };
+    }
+
+    private CompletionStage<RestorePlanner> planner(DecisionContext context, ClusterCommand.Restore asked) {
+        var state = context.state();
+        var hasBackups = state.settings().around().backups().isPresent() && !state.isStandby();
+        var hosts = primaryFirst(
+                context,
+                id -> hasBackups
+                        && state.instance(id).orElseThrow().spec().role().mayLead()
+                        && asked.instance().map(id::equals).orElse(true));
+        return planning.planner(state, hosts, !hosts.isEmpty());
+    }
+
+    private static List<InstanceId> primaryFirst(DecisionContext context, Predicate<InstanceId> which) {
+        return context.members(which).stream()
+                .sorted(Comparator.comparing(id -> !context.state().isLedBy(id)))
+                .toList();
+    }
+
+    private RestorePlan choose(DecisionContext context, RestorePlanner planner, ClusterCommand.Restore asked) {
+        var state = context.state();
+        var plan = planning.best(state.name(), planner, asked.restoration());
+        if (changesVersion(state, plan) && state.majorUpgrade().isPresent()) {
+            throw new Rejection(
+                    Fault.NOT_RESTORABLE,
+                    "backup %s is of PostgreSQL %d, and the major upgrade has not ended: confirm it or roll it back first"
+                            .formatted(plan.backup().label(), plan.archive().major()));
+        }
+        return plan;
+    }
+
+    private static boolean changesVersion(ClusterState state, RestorePlan plan) {
+        return !state.system().equals(Optional.of(plan.archive().system()));
+    }
+
+    private static ClusterCommand pinned(RestorePlan plan, ClusterCommand.Restore asked) {
+        return new ClusterCommand.Restore(Optional.of(plan.host()), plan.pinned(asked.restoration()));
+    }
+
+    private static List<String> warnings(
+            DecisionContext context, RestorePlanner planner, RestorePlan plan, ClusterCommand.Restore asked) {
+        var warnings = new ArrayList<String>();
+        if (changesVersion(context.state(), plan)) {
+            warnings.add("the cluster returns to PostgreSQL %d, which every host needs; all other members are cloned"
+                    .formatted(plan.archive().major()));
+        }
+        if (asked.restoration().target() instanceof RecoveryTarget.EndOfWal) {
+            planner.problems()
+                    .forEach(problem ->
+                            warnings.add("the WAL ends at %s, and there may be more in what cannot be read: %s"
+                                    .formatted(plan.reach().archivedAt(), problem)));
+        }
+        if (asked.restoration().target() instanceof RecoveryTarget.EndOfWal && plan.endsInGap()) {
+            warnings.add("recovery ends at %s, because the archive lacks %s".formatted(plan.end(), plan.missing()));
+        }
+        if (RestorePlan.isSearchedFor(asked.restoration().target())) {
+            var own = planner.backups().stream()
+                    .filter(one -> one.host().equals(plan.host()))
+                    .map(RestorePlan::backup)
+                    .toList();
+            planner.backups().stream()
+                    .filter(one -> !own.contains(one.backup()))
+                    .map(RestorePlan::host)
+                    .distinct()
+                    .forEach(other -> warnings.add(
+                            "only the backups of %s are searched; if the target is not found, try --instance %s"
+                                    .formatted(plan.host(), other)));
+        }
+        plan.problem()
+                .ifPresent(problem ->
+                        warnings.add("backup %s: %s".formatted(plan.backup().label(), problem)));
+        return warnings;
+    }
+
+    private static ClusterCommand.Restore command(Call call) {
+        var body = Bodies.read(call.allowing(), RestoreRequest.class);
+        var target = CommandResource.checked("/target", body.target(), value -> RecoveryTarget.parse(body.to(), value));
+        var timeline = body.timeline().map(number -> CommandResource.checked("/timeline", number, Timeline::new));
+        var restoration = CommandResource.checked(
+                "/backup", body.backup(), backup -> new Restoration(target, backup, timeline, false));
+        var exclusive = CommandResource.checked(
+                "/exclusive",
+                body.exclusive().orElse(false),
+                value -> new Restoration(target, restoration.backup(), timeline, value));
+        return new ClusterCommand.Restore(
+                body.instance().map(value -> CommandResource.checked("/instance", value, InstanceId::parse)),
+                exclusive);
+    }
+}

@@ -1,0 +1,83 @@
+package io.matriarch.http.internal.backup;
+
+import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.cluster.Decision;
+import io.matriarch.explain.internal.discard.DestructionBody;
+import io.matriarch.http.internal.operation.CommandResource;
+import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Call;
+import io.matriarch.http.internal.route.Contract;
+import io.matriarch.http.internal.route.Fault;
+import io.matriarch.http.internal.route.Route;
+import io.matriarch.http.wire.internal.StanzaTakeoverPlanBody;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.repository.internal.StanzaTakeoverPlan;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The takeover of a cluster's backup repositories, and its plan. */
+public record StanzaTakeoverResource(RestorePlanning planning) {
+
+    private static final ClusterCommand BACKUP = new ClusterCommand.Backup(BackupType.FULL);
+
+    private static final Fault NOT_READY = new Fault(409, "not-ready", "Command refused");
+
+    public List<Route> routes() {
+        return List.of(
+                Route.post("/v1/clusters/{name}/take-over", this::takeOver)
+                        .as(
+                                Contract.command(
+                                        "Make the cluster the owner of its backup repositories, and take a full backup. Their former owner stops archiving.")),
+                Route.get("/v1/clusters/{name}/take-over/plan", this::show)
+                        .as(Contract.of(
+                                        "Show the age of the newest WAL in each repository, and the backups that would expire after a takeover.")
+                                .returning(StanzaTakeoverPlanBody.class, "The plan.")
+                                .failingWith(NOT_READY)));
+    }
+
+    private CompletionStage<HttpResponse> takeOver(Call call) {
+        CommandResource.bare(call, BACKUP);
+        return plan(call).thenCompose(plan -> {
+            var found = String.join("; ", plan.repositories());
+            return new CommandResource(planning.gateway())
+                    .carryOut(_ -> new ClusterCommand.Backup(BackupType.FULL, Optional.of(found)))
+                    .handle(call);
+        });
+    }
+
+    private CompletionStage<HttpResponse> show(Call call) {
+        var cluster = call.allowing().cluster();
+        return plan(call)
+                .thenApply(plan -> Answers.json(
+                        200,
+                        new StanzaTakeoverPlanBody(
+                                cluster.value(), plan.repositories(), DestructionBody.of(cluster, plan.destroys()))));
+    }
+
+    /** No repository is taken over unread. */
+    private CompletionStage<StanzaTakeoverPlan> plan(Call call) {
+        return planning.context(call.cluster()).thenCompose(context -> {
+            if (RestorePlanning.decide(context, BACKUP) instanceof Decision.Refused(var refusal)) {
+                throw RestorePlanning.rejection(refusal);
+            }
+            var state = context.state();
+            return planning.gateway()
+                    .catalog(state.leader().orElseThrow().instance(), false)
+                    .thenApply(catalog -> {
+                        var plan = StanzaTakeoverPlan.of(
+                                state.settings().around().backups().orElseThrow(),
+                                catalog,
+                                planning.clock().instant());
+                        if (!plan.problems().isEmpty()) {
+                            throw RestorePlanning.rejection(new Refusal.NotReady(
+                                    state.name(),
+                                    "its primary cannot read a repository: " + String.join("; ", plan.problems())));
+                        }
+                        return plan;
+                    });
+        });
+    }
+}

@@ -1,0 +1,46 @@
+package io.matriarch.http.internal.explain;
+
+import io.matriarch.explain.IncidentLog;
+import io.matriarch.http.internal.route.Journal;
+import io.matriarch.protocol.id.ClusterName;
+import java.util.LinkedHashMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** The incident logs of the clusters that were last asked about, so that a question reads only the events that are new. */
+public final class IncidentLogs {
+
+    private static final int KEPT = 64;
+
+    private final Journal journal;
+    private final LinkedHashMap<ClusterName, IncidentLog> logs = new LinkedHashMap<>();
+
+    public IncidentLogs(Journal journal) {
+        this.journal = journal;
+    }
+
+    /** Fails with a {@link io.matriarch.http.internal.route.Rejection} unless the cluster has, or had, events. */
+    public <T> CompletionStage<T> ask(ClusterName cluster, Function<IncidentLog, T> question) {
+        return journal.async(() -> answer(cluster, question));
+    }
+
+    private <T> T answer(ClusterName cluster, Function<IncidentLog, T> question) {
+        var log = logOf(cluster);
+        synchronized (log) {
+            journal.entries(cluster, log.sequence() + 1).forEachRemaining(log::add);
+            if (log.sequence() == 0) {
+                throw Journal.noSuchCluster(cluster);
+            }
+            return question.apply(log);
+        }
+    }
+
+    private synchronized IncidentLog logOf(ClusterName cluster) {
+        var log = logs.getOrDefault(cluster, new IncidentLog(cluster));
+        logs.putLast(cluster, log);
+        if (logs.size() > KEPT) {
+            logs.pollFirstEntry();
+        }
+        return log;
+    }
+}

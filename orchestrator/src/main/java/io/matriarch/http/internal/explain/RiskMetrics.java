@@ -1,0 +1,107 @@
+package io.matriarch.http.internal.explain;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.explain.Risk;
+import io.matriarch.explain.RiskAssessment;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The {@link Risk} of each cluster as gauges. A figure that is not known has no sample. */
+public final class RiskMetrics {
+
+    private static final List<String> SUBJECTS = List.of(
+            "failover",
+            "successor",
+            "slots",
+            "backup",
+            "zones",
+            "archive-gap",
+            "drill",
+            "pages",
+            "condition",
+            "disk",
+            "site-link",
+            "site-role",
+            "commits");
+
+    private final MultiGauge possible;
+    private final MultiGauge outages;
+    private final MultiGauge losses;
+    private final MultiGauge findings;
+    private final MultiGauge proofAges;
+    private final MultiGauge restoreTimes;
+
+    public RiskMetrics(MeterRegistry registry) {
+        possible = MultiGauge.builder("matriarch.risk.failover.possible")
+                .description("1 if a standby would be promoted automatically were the primary's host lost now")
+                .register(registry);
+        outages = MultiGauge.builder("matriarch.risk.outage")
+                .description("Expected write outage were the primary's host lost now")
+                .baseUnit("seconds")
+                .register(registry);
+        losses = MultiGauge.builder("matriarch.risk.loss")
+                .description("WAL that the standby to be promoted lacks")
+                .baseUnit("bytes")
+                .register(registry);
+        proofAges = MultiGauge.builder("matriarch.drill.age")
+                .description("Time since the last drill that passed")
+                .baseUnit("seconds")
+                .register(registry);
+        restoreTimes = MultiGauge.builder("matriarch.drill.restore")
+                .description("Time that the last drill that passed took to copy its backup and replay the WAL")
+                .baseUnit("seconds")
+                .register(registry);
+        findings = MultiGauge.builder("matriarch.risk.findings")
+                .description("Number of conditions that would prevent or impair a failover or a restore")
+                .register(registry);
+    }
+
+    public void show(List<ClusterView> views) {
+        var risks = views.stream().map(RiskAssessment::of).toList();
+        show(possible, risks, risk -> risk.primary().map(_ -> risk.successor().isPresent() ? 1 : 0));
+        show(outages, risks, Risk::outageSeconds);
+        show(losses, risks, Risk::lossBytes);
+        show(proofAges, risks, risk -> risk.lastProof().map(Risk.Proof::ageSeconds));
+        show(restoreTimes, risks, risk -> risk.lastProof().map(Risk.Proof::restoreSeconds));
+        var rows = new ArrayList<MultiGauge.Row<?>>();
+        for (var risk : risks) {
+            var found = risk.findings().stream().map(RiskMetrics::subject).toList();
+            SUBJECTS.forEach(subject -> rows.add(MultiGauge.Row.of(
+                    Tags.of("cls", risk.cluster(), "about", subject), Collections.frequency(found, subject))));
+        }
+        findings.register(rows, true);
+    }
+
+    private static void show(MultiGauge gauge, List<Risk> risks, Function<Risk, Optional<? extends Number>> figure) {
+        var rows = new ArrayList<MultiGauge.Row<?>>();
+        risks.forEach(risk -> figure.apply(risk)
+                .ifPresent(value -> rows.add(MultiGauge.Row.of(Tags.of("cls", risk.cluster()), value))));
+        gauge.register(rows, true);
+    }
+
+    /** Empty for what is no reason for an alert. */
+    private static String subject(Risk.Finding finding) {
+        return switch (finding.code()) {
+            case "no-standby", "not-observed", "zone-loss-blocks-failover", "zone-loss-blocks-writes" -> "";
+            case "no-standby-in-other-zone" -> "zones";
+            case "commits-wait", "primary-closed" -> "commits";
+            case "slots-not-ready" -> "slots";
+            case "condition" -> "condition";
+            case "backup-old", "no-backup", "not-archived", "archive-failing", "archive-behind", "backup-damaged" ->
+                "backup";
+            case "archive-gap" -> "archive-gap";
+            case "drill-failed", "drill-overdue" -> "drill";
+            case "page-damage" -> "pages";
+            case "site-link-broken" -> "site-link";
+            case "site-fenced", "site-demoted", "two-writable-sites" -> "site-role";
+            case "disk-filling", "writes-refused" -> "disk";
+            default -> finding.severity().equals("critical") ? "failover" : "successor";
+        };
+    }
+}

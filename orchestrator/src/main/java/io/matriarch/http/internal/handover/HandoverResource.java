@@ -1,0 +1,357 @@
+package io.matriarch.http.internal.handover;
+
+import akka.http.javadsl.model.HttpMethods;
+import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.HandoverCommands;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.explain.internal.discard.DestructionBody;
+import io.matriarch.handover.HandoverFailure;
+import io.matriarch.handover.HandoverPlanner;
+import io.matriarch.http.HttpPorts;
+import io.matriarch.http.internal.inventory.ApplyResource;
+import io.matriarch.http.internal.inventory.DeclaredSecrets;
+import io.matriarch.http.internal.operation.Placements;
+import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Bodies;
+import io.matriarch.http.internal.route.Call;
+import io.matriarch.http.internal.route.Contract;
+import io.matriarch.http.internal.route.Fault;
+import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.Rejection;
+import io.matriarch.http.internal.route.Reply;
+import io.matriarch.http.internal.route.Route;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.ApplyRequest;
+import io.matriarch.http.wire.HandoverBody;
+import io.matriarch.http.wire.Problem.Violation;
+import io.matriarch.http.wire.ReleaseRequest;
+import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SurveyBody;
+import io.matriarch.http.wire.SurveyRequest;
+import io.matriarch.inventory.ApplyPlan;
+import io.matriarch.inventory.DeclaredCluster;
+import io.matriarch.inventory.Inventory;
+import io.matriarch.inventory.TlsDefaults;
+import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.HandoverKind;
+import io.matriarch.protocol.event.HandoverStarted;
+import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.discard.Destruction;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
+import io.matriarch.protocol.spec.ClusterSettings;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Adoption and release. The hosts are examined first, so that a refusal has changed nothing. */
+public final class HandoverResource {
+
+    private static final String EXAMPLE = """
+            {"file": "pg-old.yml",
+             "text": "all: { children: { pg-old: { hosts: { 10.0.1.1: { pg_seq: 1, pg_role: primary } }, vars: { pg_cluster: pg-old } } } }",
+             "dryRun": false}""";
+
+    private static final Fault REFUSED = new Fault(409, "handover-refused", "The hosts are not ready for the handover");
+    private static final long LARGEST_INVENTORY = 1L << 20;
+    private static final int MOST_HOSTS = 64;
+
+    private final ClusterGateway gateway;
+    private final DeclaredSecrets secrets;
+    private final Placements placements;
+    private final HandoverPlanner planner;
+    private final InstantSource clock;
+    private final Journal journal;
+
+    public HandoverResource(HttpPorts ports, Journal journal, DeclaredSecrets secrets, Placements placements) {
+        this.gateway = ports.gateway();
+        this.secrets = secrets;
+        this.placements = placements;
+        this.planner = ports.handovers();
+        this.clock = ports.clock();
+        this.journal = journal;
+    }
+
+    public List<Route> routes() {
+        return List.of(
+                Route.post("/v1/adopt/inventory", this::describe)
+                        .as(Contract.of(
+                                        "Examine running servers over SSH and return an inventory for them. Changes nothing.")
+                                .reading(
+                                        SurveyRequest.class,
+                                        "{\"hosts\":[\"10.0.1.1\",\"10.0.1.2\"],\"name\":\"pg-old\"}")
+                                .returning(SurveyBody.class, "The inventory.")),
+                new Route(HttpMethods.POST, "/v1/adopt", LARGEST_INVENTORY, this::adopt)
+                        .as(Contract.of("Take over the one cluster of an inventory that is not managed yet, in place.")
+                                .reading(ApplyRequest.class, EXAMPLE)
+                                .returning(Reply.json(200, HandoverBody.class, "Dry run."))
+                                .returning(Reply.json(202, HandoverBody.class, Contract.IN_PROGRESS))),
+                Route.post("/v1/clusters/{name}/release", this::release)
+                        .as(Contract.of(
+                                        "Stop managing a cluster and leave PostgreSQL running, or hand it back to Patroni.")
+                                .reading(ReleaseRequest.class, "{\"toPatroni\":true}")
+                                .returning(Reply.json(200, HandoverBody.class, "Dry run."))
+                                .returning(Reply.json(202, HandoverBody.class, Contract.IN_PROGRESS))));
+    }
+
+    private CompletionStage<HttpResponse> describe(Call call) {
+        var request = Bodies.read(call.allowing(), SurveyRequest.class);
+        return placements
+                .resolved(
+                        "/hosts", request.hosts().stream().map(String::valueOf).toList())
+                .thenApply(hosts -> servers(request, hosts))
+                .thenCompose(servers -> examined(() -> planner.describe(servers)))
+                .thenApply(found ->
+                        Answers.json(200, new SurveyBody(found.cluster().value(), found.inventory(), found.notes())));
+    }
+
+    private static HandoverPlanner.Servers servers(SurveyRequest request, List<String> hosts) {
+        var addresses = hosts.stream()
+                .distinct()
+                .map(host -> checked("/hosts", host, NodeAddress::new))
+                .toList();
+        if (addresses.isEmpty()
+                || addresses.size() > MOST_HOSTS
+                || !addresses.stream().allMatch(NodeAddress::isOfOneMachine)) {
+            throw Bodies.invalid("/hosts", "expected 1 to %d unicast addresses".formatted(MOST_HOSTS));
+        }
+        int port = request.port().orElse(ClusterSettings.defaults().port());
+        if (port < 1 || port > 65_535) {
+            throw Bodies.invalid("/port", "expected a port from 1 to 65535");
+        }
+        return new HandoverPlanner.Servers(
+                addresses, port, request.name().map(name -> checked("/name", name, ClusterName::new)));
+    }
+
+    private static <T> T checked(String path, String value, Function<String, T> constructor) {
+        try {
+            return constructor.apply(value);
+        } catch (IllegalArgumentException invalid) {
+            throw Bodies.invalid(path, Shown.of(String.valueOf(invalid.getMessage())));
+        }
+    }
+
+    private CompletionStage<HttpResponse> adopt(Call call) {
+        var request = Bodies.read(call.allowing(), ApplyRequest.class);
+        var by = call.attribution();
+        var dryRun = request.dryRun().orElse(false);
+        return gateway.all()
+                .thenCompose(views -> journal.async(() ->
+                        unmanaged(ApplyResource.read(request, placements.lookup(call.caller(), views)), views)))
+                .thenCompose(declared ->
+                        placements.ofClusters(call.caller(), List.of(declared), dryRun, (_, conflicts) -> {
+                            ApplyResource.refuseAny(conflicts, Shown.of(request.file()));
+                            return examined(() -> planner.adoption(declared.spec(), declared.ownPasswords()))
+                                    .thenCompose(plan -> adopt(declared, plan, dryRun, by));
+                        }));
+    }
+
+    private CompletionStage<HttpResponse> adopt(
+            DeclaredCluster declared, HandoverPlanner.Adoption plan, boolean dryRun, Attribution by) {
+        var name = declared.spec().name();
+        var steps = HandoverStep.of(plan.fromPatroni() ? HandoverKind.FROM_PATRONI : HandoverKind.FROM_REPLICATION);
+        var body = body(
+                name,
+                plan.members(),
+                steps,
+                plan.notes(),
+                plan.droppedSlots().stream()
+                        .map(slot -> slot(slot + " of a member, which gets a new one"))
+                        .toList());
+        if (dryRun) {
+            return CompletableFuture.completedStage(Answers.json(200, body));
+        }
+        return respond(
+                secrets.propose(
+                        new DeclaredSecrets.Sources(declared, Optional.empty(), plan.passwords()),
+                        spec -> gateway.execute(name, new ClusterCommand.Adopt(spec, plan.fromPatroni()), by)),
+                body,
+                by);
+    }
+
+    /** The one cluster of the inventory that is not managed yet. Unlike a new one, it gets neither TLS nor backups by default. */
+    private DeclaredCluster unmanaged(Inventory declared, List<ClusterView> views) {
+        var current = new TreeMap<ClusterName, ClusterState>();
+        views.forEach(view -> current.put(view.state().name(), view.state()));
+        var names = declared.clusters().keySet().stream()
+                .filter(name -> !current.containsKey(name))
+                .toList();
+        if (names.size() != 1) {
+            throw new Rejection(
+                    REFUSED,
+                    names.isEmpty()
+                            ? "every cluster in %s is already managed or being adopted; see matriarch events"
+                                    .formatted(declared.file())
+                            : "%s declares more than one cluster that is not managed, %s; adopt one at a time"
+                                    .formatted(declared.file(), names));
+        }
+        var name = names.getFirst();
+        var clusters = new TreeMap<>(declared.clusters());
+        clusters.keySet().retainAll(names);
+        var alone = new Inventory(declared.file(), clusters, declared.etcdEndpoints(), List.of());
+        if (ApplyPlan.of(alone, current, new TreeMap<>(), clock.instant())
+                instanceof ApplyPlan.Outcome.Contradicted contradicted) {
+            // The passwords for an upstream are on the hosts.
+            var errors = contradicted.errors().stream()
+                    .filter(error -> !error.path().equals(name + ".pg_upstream"))
+                    .toList();
+            if (!errors.isEmpty()) {
+                throw ApplyResource.refused(errors);
+            }
+        }
+        current.put(
+                name,
+                ClusterState.unknown(name)
+                        .evolve(new ClusterRegistered(name, ClusterSettings.defaults(), clock.instant())));
+        return TlsDefaults.decided(alone, current).cluster(name).orElseThrow();
+    }
+
+    private CompletionStage<HttpResponse> release(Call call) {
+        var name = call.cluster();
+        var request = Bodies.read(call.allowing(), ReleaseRequest.class);
+        var command = new ClusterCommand.Release(request.toPatroni().orElse(false));
+        var by = call.attribution();
+        return gateway.view(name).thenCompose(view -> {
+            var state = view.orElseThrow(() -> Journal.noSuchCluster(name)).state();
+            var dryRun = request.dryRun().orElse(false);
+            if (SiteRecord.of(state.settings()).role() == SiteRole.FENCED && command.toPatroni()) {
+                throw refused(new Refusal.NotReady(
+                        name,
+                        "it is fenced, and Patroni could discard the WAL that the other site lacks; run `matriarch site rejoin %s` first"
+                                .formatted(name)));
+            }
+            var ofSite = SitePair.of(state.settings())
+                    .map(pair ->
+                            "The pair with %s ends: nothing switches or fences this cluster any more. Drop the replication slot %s wherever it remains."
+                                    .formatted(pair.peer(), SitePair.SLOT));
+            var steps = steps(state, command, dryRun);
+            return examined(() -> planner.release(state, command.toPatroni())).thenCompose(notes -> {
+                var body = body(
+                        name,
+                        members(state),
+                        steps,
+                        Stream.concat(notes.stream(), ofSite.stream()).toList(),
+                        droppedAtRelease(DecisionContext.of(view.orElseThrow(), clock.instant()), steps));
+                return dryRun
+                        ? CompletableFuture.completedStage(Answers.json(200, body))
+                        : execute(name, command, body, by);
+            });
+        });
+    }
+
+    private static List<Destruction> droppedAtRelease(DecisionContext context, List<HandoverStep> steps) {
+        var state = context.state();
+        var copies = state.leader().filter(_ -> state.instances().size() > 1).stream()
+                .flatMap(leader -> context.seen().node(leader.instance()).postgres().stream())
+                .flatMap(server -> server.userSlots().ready().stream())
+                .map(name -> slot(name + " on the standbys, unless Patroni keeps it; the primary's stays"));
+        var replaced = context.members(_ -> steps.contains(HandoverStep.RESUME_PATRONI)).stream()
+                .map(id -> slot(id.slotName() + " of a member, unless Patroni uses that name too"));
+        return Stream.concat(copies, replaced).toList();
+    }
+
+    private static Destruction slot(String which) {
+        return new Destruction(Destruction.Kind.SLOT, "replication slot " + which);
+    }
+
+    /** Outside a dry run a refusal is left to the cluster, which records it. */
+    private List<HandoverStep> steps(ClusterState state, ClusterCommand.Release command, boolean dryRun) {
+        return switch (HandoverCommands.decide(state, command, clock.instant(), () -> new OperationId("dry-run"))) {
+            case Decision.Refused(var refusal) when dryRun -> throw refused(refusal);
+            case Decision.Refused _ -> List.of();
+            case Decision.Accepted accepted -> {
+                var started = (HandoverStarted) accepted.events().getLast();
+                var all = HandoverStep.of(started.kind());
+                yield all.contains(started.step())
+                        ? all.subList(all.indexOf(started.step()), all.size())
+                        : List.of(started.step());
+            }
+        };
+    }
+
+    private static List<String> members(ClusterState state) {
+        return state.instances().values().stream()
+                .map(instance -> "%s: %s on %s"
+                        .formatted(
+                                instance.id(),
+                                state.isLedBy(instance.id()) ? "primary" : "standby",
+                                instance.spec().address()))
+                .toList();
+    }
+
+    private static HandoverBody body(
+            ClusterName name,
+            List<String> members,
+            List<HandoverStep> steps,
+            List<String> notes,
+            List<Destruction> destroys) {
+        return new HandoverBody(
+                name.value(),
+                true,
+                members,
+                steps.stream().map(HandoverStep::sentence).toList(),
+                notes,
+                Optional.empty(),
+                Optional.of(DestructionBody.of(name, destroys)));
+    }
+
+    private CompletionStage<HttpResponse> execute(
+            ClusterName name, ClusterCommand command, HandoverBody plan, Attribution by) {
+        return respond(gateway.execute(name, command, by), plan, by);
+    }
+
+    private static CompletionStage<HttpResponse> respond(
+            CompletionStage<CommandAnswer> decision, HandoverBody plan, Attribution by) {
+        return decision.thenApply(answer -> switch (answer) {
+            case CommandAnswer.Refused refused -> throw refused(refused.refusal());
+            case CommandAnswer.Accepted accepted ->
+                Answers.json(
+                        202,
+                        new HandoverBody(
+                                plan.cluster(),
+                                false,
+                                plan.members(),
+                                plan.steps(),
+                                plan.notes(),
+                                Optional.of(AnswerBody.of(accepted, by)),
+                                plan.destroys()));
+        });
+    }
+
+    private <T> CompletionStage<T> examined(Supplier<T> examination) {
+        return journal.async(() -> {
+            try {
+                return examination.get();
+            } catch (HandoverFailure failure) {
+                throw new Rejection(
+                        REFUSED,
+                        "refused; nothing was changed",
+                        failure.reasons().stream()
+                                .map(reason -> Violation.of("", reason))
+                                .toList());
+            }
+        });
+    }
+
+    private static Rejection refused(Refusal refusal) {
+        return new Rejection(Fault.of(refusal), refusal.sentence());
+    }
+}

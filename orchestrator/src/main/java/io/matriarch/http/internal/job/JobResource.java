@@ -1,0 +1,186 @@
+package io.matriarch.http.internal.job;
+
+import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.job.DrillHistory;
+import io.matriarch.cluster.internal.job.JobDecider;
+import io.matriarch.explain.Moments;
+import io.matriarch.http.internal.backup.RestorePlanning;
+import io.matriarch.http.internal.operation.CommandResource;
+import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Bodies;
+import io.matriarch.http.internal.route.Call;
+import io.matriarch.http.internal.route.Contract;
+import io.matriarch.http.internal.route.Fault;
+import io.matriarch.http.internal.route.Parameter;
+import io.matriarch.http.internal.route.Rejection;
+import io.matriarch.http.internal.route.Reply;
+import io.matriarch.http.internal.route.Route;
+import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.internal.BranchBody;
+import io.matriarch.http.wire.internal.JobRequests;
+import io.matriarch.http.wire.internal.RequestLimits;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Checks, drills and branches. */
+public record JobResource(RestorePlanning planning) {
+
+    private static final Parameter BRANCH = Parameter.path("id", String.class, "The id of the branch.");
+
+    private static final Duration DEFAULT_TTL = Duration.ofHours(4);
+    private static final Duration LONGEST_TTL = Duration.ofSeconds(RequestLimits.LONGEST_BRANCH_SECONDS);
+
+    public List<Route> routes() {
+        return List.of(
+                Route.post("/v1/clusters/{name}/checks", this::check)
+                        .requiring(ApiRole.OPERATOR)
+                        .as(Contract.command("Check tables, indexes and page checksums of one instance or of all.")
+                                .reading(JobRequests.Check.class, "{\"instance\":\"pg-test-2\"}")),
+                Route.post("/v1/clusters/{name}/drills", this::drill)
+                        .requiring(ApiRole.OPERATOR)
+                        .as(Contract.command("Restore a copy from the repository, check it and delete it.")
+                                .reading(JobRequests.Drill.class, "{\"backup\":\"oldest\"}")),
+                Route.get("/v1/branches", this::allBranches)
+                        .checkingScope()
+                        .as(Contract.of("List the branches of all clusters.")
+                                .returning(Reply.list(BranchBody.class, "The branches."))),
+                Route.get(
+                                "/v1/clusters/{name}/branches",
+                                call -> planning.context(call.allowing().cluster())
+                                        .thenApply(context -> Answers.json(200, BranchBody.all(context))))
+                        .as(Contract.of("List the branches of a cluster.")
+                                .returning(Reply.list(BranchBody.class, "The branches."))),
+                Route.post("/v1/clusters/{name}/branches", this::branch)
+                        .as(Contract.command("Restore a copy and keep it running on a port of its own.")
+                                .reading(JobRequests.Branch.class, "{\"ttlSeconds\":3600}")),
+                Route.delete("/v1/clusters/{name}/branches/{id}", this::drop)
+                        .as(Contract.command("Stop a branch and delete it.").taking(BRANCH)));
+    }
+
+    private CompletionStage<HttpResponse> check(Call call) {
+        var body = Bodies.read(call.allowing(), JobRequests.Check.class);
+        return send(
+                call,
+                new ClusterCommand.StartJob(
+                        new SideJob.Check(),
+                        body.instance().map(JobResource::instance),
+                        body.dryRun().orElse(false)));
+    }
+
+    private CompletionStage<HttpResponse> drill(Call call) {
+        var body = Bodies.read(call.allowing(), JobRequests.Drill.class);
+        var host = body.instance().map(JobResource::instance);
+        require(
+                body.backup().map(List.of("newest", "oldest")::contains).orElse(true),
+                "/backup",
+                "expected newest or oldest");
+        require(body.repository().map(List.of(1, 2)::contains).orElse(true), "/repository", "expected 1 or 2");
+        return planning.context(call.cluster()).thenCompose(context -> {
+            var next = new DrillHistory(context.state()).next();
+            var drill = new SideJob.Drill(
+                    body.backup().map("oldest"::equals).orElse(next.oldest()),
+                    body.repository().orElse(next.repository()),
+                    next.assertions());
+            return send(
+                    call, new ClusterCommand.StartJob(drill, host, body.dryRun().orElse(false)));
+        });
+    }
+
+    private CompletionStage<HttpResponse> branch(Call call) {
+        var body = Bodies.read(call.allowing(), JobRequests.Branch.class);
+        var ttl = body.ttlSeconds().map(Duration::ofSeconds).orElse(DEFAULT_TTL);
+        require(
+                ttl.isPositive() && ttl.compareTo(LONGEST_TTL) <= 0,
+                "/ttlSeconds",
+                "the TTL must be from 1 s to 30 days, not %d s".formatted(ttl.toSeconds()));
+        require(
+                body.port()
+                        .map(port -> port >= RequestLimits.LOWEST_BRANCH_PORT && port <= RequestLimits.HIGHEST_PORT)
+                        .orElse(true),
+                "/port",
+                "expected a port from 1024 to 65535");
+        var asked = body.at().map(this::target).map(Restoration::to);
+        var host = body.instance().map(JobResource::instance);
+        boolean dryRun = body.dryRun().orElse(false);
+        var command = new ClusterCommand.StartJob(new SideJob.Branch(asked, ttl, body.port()), host, dryRun);
+        return planning.context(call.cluster()).thenCompose(context -> {
+            var state = context.state();
+            var hosts = JobDecider.hostsOfBranch(context).stream()
+                    .filter(id -> host.map(id::equals).orElse(true))
+                    .toList();
+            if (asked.isEmpty()
+                    || hosts.isEmpty()
+                    || state.settings().around().backups().isEmpty()) {
+                return send(call, command);
+            }
+            return planning.planner(state, hosts, true).thenCompose(planner -> {
+                var plan = planning.best(state.name(), planner, asked.get());
+                return send(
+                        call,
+                        new ClusterCommand.StartJob(
+                                new SideJob.Branch(asked.map(plan::pinned), ttl, body.port()),
+                                Optional.of(plan.host()),
+                                dryRun));
+            });
+        });
+    }
+
+    private RecoveryTarget target(String text) {
+        return Optional.of(text)
+                .filter(age -> age.matches("\\d+[a-z]+"))
+                .flatMap(age -> Moments.parse(age, planning.clock().instant()))
+                .<RecoveryTarget>map(RecoveryTarget.Moment::new)
+                .orElseGet(() ->
+                        CommandResource.checked("/at", Optional.of(text), time -> RecoveryTarget.parse("time", time)));
+    }
+
+    private CompletionStage<HttpResponse> allBranches(Call call) {
+        var caller = call.allowing().caller();
+        return planning.gateway()
+                .all()
+                .thenApply(views -> Answers.json(
+                        200,
+                        views.stream()
+                                .filter(view -> caller.mayAccess(view.state().name()))
+                                .flatMap(view ->
+                                        BranchBody.all(DecisionContext.of(
+                                                        view, planning.clock().instant()))
+                                                .stream())
+                                .toList()));
+    }
+
+    private CompletionStage<HttpResponse> drop(Call call) {
+        var id = call.captures().getOrDefault("id", "");
+        var abort = CommandResource.bare(call, new ClusterCommand.Abort(Optional.of(id), false));
+        return planning.context(call.cluster()).thenCompose(context -> {
+            if (BranchBody.all(context).stream().noneMatch(branch -> branch.id().equals(id))) {
+                throw new Rejection(
+                        Fault.NO_SUCH_RESOURCE, "%s has no branch '%s'".formatted(call.cluster(), Shown.of(id)));
+            }
+            return send(call, abort);
+        });
+    }
+
+    private CompletionStage<HttpResponse> send(Call call, ClusterCommand command) {
+        return new CommandResource(planning.gateway()).carryOut(_ -> command).handle(call);
+    }
+
+    private static InstanceId instance(String name) {
+        return CommandResource.checked("/instance", name, InstanceId::parse);
+    }
+
+    private static void require(boolean holds, String path, String rule) {
+        if (!holds) {
+            throw Bodies.invalid(path, rule);
+        }
+    }
+}

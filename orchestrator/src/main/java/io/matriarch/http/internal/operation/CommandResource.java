@@ -1,0 +1,231 @@
+package io.matriarch.http.internal.operation;
+
+import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.explain.internal.discard.DestructionBody;
+import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Bodies;
+import io.matriarch.http.internal.route.Call;
+import io.matriarch.http.internal.route.Contract;
+import io.matriarch.http.internal.route.Fault;
+import io.matriarch.http.internal.route.Parameters;
+import io.matriarch.http.internal.route.Rejection;
+import io.matriarch.http.internal.route.Route;
+import io.matriarch.http.wire.AddInstanceRequest;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.BackupRequest;
+import io.matriarch.http.wire.FailoverRequest;
+import io.matriarch.http.wire.NoBody;
+import io.matriarch.http.wire.PauseRequest;
+import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SwitchoverRequest;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Commands to one cluster. Accepted means: in the journal, and under way or done; the events tell how it ends. */
+public final class CommandResource {
+
+    private final ClusterGateway gateway;
+
+    public CommandResource(ClusterGateway gateway) {
+        this.gateway = gateway;
+    }
+
+    public List<Route> routes(Placements placements) {
+        return List.of(
+                ofOperators("/v1/clusters/{name}/switchover", carryOut(CommandResource::switchover))
+                        .as(Contract.command("Switch the primary role to a replica. Requires a healthy primary.")
+                                .reading(SwitchoverRequest.class, "{\"candidate\":\"pg-test-2\"}")),
+                ofOperators("/v1/clusters/{name}/failover", carryOut(CommandResource::failover))
+                        .as(Contract.command("Promote a replica when the primary is unavailable.")
+                                .reading(FailoverRequest.class, "{\"candidate\":\"pg-test-2\",\"force\":false}")),
+                ofOperators("/v1/clusters/{name}/pause", carryOut(CommandResource::pause))
+                        .as(Contract.command("Suspend automatic failover.").reading(PauseRequest.class, "{}")),
+                ofOperators("/v1/clusters/{name}/resume", carryOut(call -> bare(call, new ClusterCommand.Resume())))
+                        .as(Contract.command("Resume automatic failover.")),
+                ofOperators("/v1/clusters/{name}/backups", carryOut(CommandResource::backup))
+                        .as(Contract.command("Take a backup of the primary.")
+                                .reading(BackupRequest.class, "{\"type\":\"full\"}")),
+                Route.post("/v1/clusters/{name}/instances", call -> place(call, placements))
+                        .as(Contract.command("Add an instance.")
+                                .reading(
+                                        AddInstanceRequest.class,
+                                        "{\"seq\":3,\"address\":\"10.0.0.3\",\"role\":\"replica\"}")),
+                ofOperators(
+                                "/v1/clusters/{name}/instances/{id}/restart",
+                                carryOut(call -> bare(call, new ClusterCommand.Restart(call.instance()))))
+                        .as(Contract.command("Restart PostgreSQL on an instance, keeping its role.")),
+                ofOperators(
+                                "/v1/clusters/{name}/instances/{id}/reinit",
+                                carryOut(call -> bare(call, new ClusterCommand.Reinit(call.instance()))))
+                        .as(Contract.command("Reinitialize a replica from a new base backup of the primary.")),
+                Route.delete(
+                                "/v1/clusters/{name}",
+                                new AffectedClusters(gateway).withStandbys(carryOut(CommandResource::removeCluster)))
+                        .as(Contract.command("Remove a cluster: stop PostgreSQL and the agents.")
+                                .taking(Parameters.DELETE_DATA)),
+                Route.delete("/v1/clusters/{name}/instances/{id}", carryOut(CommandResource::removeInstance))
+                        .as(Contract.command("Remove an instance.").taking(Parameters.DELETE_DATA)));
+    }
+
+    private static Route ofOperators(String template, Route.Handler handler) {
+        return Route.post(template, handler).requiring(ApiRole.OPERATOR);
+    }
+
+    public Route.Handler carryOut(Function<Call, ClusterCommand> reading) {
+        return carryOut(reading, List.of());
+    }
+
+    /** @param warnings what the cluster's actor cannot know */
+    public Route.Handler carryOut(Function<Call, ClusterCommand> reading, List<String> warnings) {
+        return call -> {
+            var cluster = call.cluster();
+            var command = reading.apply(call);
+            var by = call.attribution();
+            return precondition(call, cluster)
+                    .thenCompose(holds -> gateway.execute(cluster, command, by))
+                    .thenApply(answer -> answer(cluster, warned(answer, warnings), by));
+        };
+    }
+
+    private static CommandAnswer warned(CommandAnswer answer, List<String> warnings) {
+        return answer instanceof CommandAnswer.Accepted accepted && !warnings.isEmpty()
+                ? accepted.warning(Stream.concat(accepted.warning().stream(), warnings.stream())
+                        .collect(Collectors.joining("; ")))
+                : answer;
+    }
+
+    public CompletionStage<Void> precondition(Call call, ClusterName cluster) {
+        return call.header(Parameters.IF_MATCH.name())
+                .map(header -> ClusterResource.requireMatch(gateway, cluster, header))
+                .orElseGet(() -> CompletableFuture.completedStage(null));
+    }
+
+    public static HttpResponse answer(ClusterName cluster, CommandAnswer answer, Attribution by) {
+        return switch (answer) {
+            case CommandAnswer.Accepted accepted -> {
+                var body = AnswerBody.of(accepted, by);
+                yield Answers.json(
+                        accepted.operation().isPresent() ? 202 : 200,
+                        accepted.destroys()
+                                .map(all -> body.destroying(DestructionBody.of(cluster, all)))
+                                .orElse(body));
+            }
+            case CommandAnswer.Refused refused ->
+                throw new Rejection(
+                        Fault.of(refused.refusal()), refused.refusal().sentence());
+        };
+    }
+
+    public static ClusterCommand bare(Call call, ClusterCommand command) {
+        Bodies.read(call.allowing(), NoBody.class);
+        return command;
+    }
+
+    private static ClusterCommand pause(Call call) {
+        return new ClusterCommand.Pause(
+                Bodies.read(call.allowing(), PauseRequest.class).handsOff().filter(on -> on));
+    }
+
+    private static ClusterCommand switchover(Call call) {
+        var body = Bodies.read(call.allowing(), SwitchoverRequest.class);
+        return new ClusterCommand.Switchover(candidate(body.candidate()));
+    }
+
+    private static ClusterCommand failover(Call call) {
+        var body = Bodies.read(call.allowing(), FailoverRequest.class);
+        return new ClusterCommand.Failover(
+                candidate(body.candidate()), body.force().orElse(false));
+    }
+
+    private static ClusterCommand backup(Call call) {
+        var body = Bodies.read(call.allowing(), BackupRequest.class);
+        return new ClusterCommand.Backup(
+                body.type().map(CommandResource::backupType).orElse(BackupType.INCR));
+    }
+
+    private static BackupType backupType(String word) {
+        return switch (word) {
+            case "full" -> BackupType.FULL;
+            case "diff" -> BackupType.DIFF;
+            case "incr" -> BackupType.INCR;
+            default -> throw Bodies.invalid("/type", "expected full, diff or incr");
+        };
+    }
+
+    // Streams would need it as a parameter either way: it is a field of the body.
+    private static Optional<InstanceId> candidate(
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<String> name) {
+        return name.map(value -> checked("/candidate", value, InstanceId::parse));
+    }
+
+    private CompletionStage<HttpResponse> place(Call call, Placements placements) {
+        var body = Bodies.read(call.allowing(), AddInstanceRequest.class);
+        return placements
+                .resolved("/address", List.of(body.address()))
+                .thenApply(hosts -> addInstance(call, body, hosts.getFirst()))
+                .thenCompose(command -> placements.ofInstance(
+                        call.caller(),
+                        command.instance(),
+                        () -> carryOut(_ -> command).handle(call)));
+    }
+
+    private static ClusterCommand.AddInstance addInstance(Call call, AddInstanceRequest body, String host) {
+        var role = body.role().map(CommandResource::role).orElse(DeclaredRole.REPLICA);
+        var id = checked("/seq", body.seq(), call.cluster()::instance);
+        var address = checked("/address", host, NodeAddress::new);
+        if (!address.isOfOneMachine()) {
+            throw Bodies.invalid("/address", "expected the unicast address of a host, not %s".formatted(address));
+        }
+        return new ClusterCommand.AddInstance(new InstanceSpec(id, address, role));
+    }
+
+    private static DeclaredRole role(String word) {
+        return switch (word) {
+            case "replica" -> DeclaredRole.REPLICA;
+            case "offline" -> DeclaredRole.OFFLINE;
+            case "delayed" -> DeclaredRole.DELAYED;
+            default ->
+                throw Bodies.invalid(
+                        "/role", "expected replica, offline or delayed; an instance cannot be added as primary");
+        };
+    }
+
+    private static ClusterCommand removeCluster(Call call) {
+        var deleteData = call.allowing().flag(Parameters.DELETE_DATA);
+        return bareOf(call, new ClusterCommand.RemoveCluster(deleteData));
+    }
+
+    private static ClusterCommand removeInstance(Call call) {
+        var deleteData = call.allowing().flag(Parameters.DELETE_DATA);
+        return bareOf(call, new ClusterCommand.RemoveInstance(call.instance(), deleteData));
+    }
+
+    private static ClusterCommand bareOf(Call call, ClusterCommand command) {
+        Bodies.read(call, NoBody.class);
+        return command;
+    }
+
+    public static <A, B> B checked(String path, A value, Function<A, B> constructor) {
+        try {
+            return constructor.apply(value);
+        } catch (IllegalArgumentException invalid) {
+            throw Bodies.invalid(path, Shown.of(String.valueOf(invalid.getMessage())));
+        }
+    }
+}

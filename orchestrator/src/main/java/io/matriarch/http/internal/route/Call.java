@@ -1,0 +1,199 @@
+package io.matriarch.http.internal.route;
+
+import akka.http.javadsl.model.AttributeKeys;
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpMethods;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.RemoteAddress;
+import akka.http.scaladsl.model.IllegalUriException;
+import akka.util.ByteString;
+import io.matriarch.access.TokenText;
+import io.matriarch.http.wire.Problem.Violation;
+import io.matriarch.http.wire.Shown;
+import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.access.Caller;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * A request that has found its route.
+ *
+ * @param contract of its route
+ * @param captures the path's variables by name
+ * @param body whole, and no larger than the route allows
+ * @param login whose caller has the role that the route requires
+ */
+public record Call(
+        HttpRequest request, Contract contract, SortedMap<String, String> captures, ByteString body, Login login) {
+
+    public Caller caller() {
+        return login.caller();
+    }
+
+    /**
+     * What the journal records about this call.
+     *
+     * @throws Rejection when the reason is invalid
+     */
+    public Attribution attribution() {
+        var reason = parameter(Parameters.REASON).map(text -> {
+            try {
+                return TokenText.redacted(Attribution.checkedReason(text));
+            } catch (IllegalArgumentException invalid) {
+                throw invalidParameter(Parameters.REASON.name(), Shown.of(text), String.valueOf(invalid.getMessage()));
+            }
+        });
+        return new Attribution(caller().name(), address(request), reason);
+    }
+
+    /** The peer of the connection. Headers such as {@code X-Forwarded-For} are the client's word, and are not used. */
+    public static Optional<String> address(HttpRequest request) {
+        return request.getAttribute(AttributeKeys.remoteAddress)
+                .flatMap(RemoteAddress::getAddress)
+                .map(InetAddress::getHostAddress);
+    }
+
+    /**
+     * The cluster that the path names.
+     *
+     * @throws Rejection when no cluster may be called that
+     */
+    public ClusterName cluster() {
+        var value = captures.getOrDefault("name", "");
+        try {
+            return new ClusterName(value);
+        } catch (IllegalArgumentException invalid) {
+            throw invalidName("name", value, ClusterName.RULE_IN_WORDS);
+        }
+    }
+
+    /**
+     * The instance that the path names.
+     *
+     * @throws Rejection when no instance may be called that, or none of this cluster
+     */
+    public InstanceId instance() {
+        var cluster = cluster();
+        var value = captures.getOrDefault("id", "");
+        InstanceId id;
+        try {
+            id = InstanceId.parse(value);
+        } catch (IllegalArgumentException invalid) {
+            throw invalidName("id", value, "an instance name must be <cluster>-<seq>, such as pg-test-1");
+        }
+        if (!id.cluster().equals(cluster)) {
+            var refusal = new Refusal.NoSuchInstance(cluster, id);
+            throw new Rejection(Fault.of(refusal), refusal.sentence());
+        }
+        return id;
+    }
+
+    private static Rejection invalidName(String variable, String value, String rule) {
+        return new Rejection(
+                Fault.INVALID_NAME,
+                "'%s': %s".formatted(Shown.of(value), rule),
+                List.of(Violation.of(variable, value, rule)));
+    }
+
+    /**
+     * Allows the query parameters of its contract, and a reason unless it is a GET.
+     *
+     * @throws Rejection when it has others
+     */
+    public Call allowing() {
+        return allowingOnly(contract.parameters().toArray(Parameter[]::new));
+    }
+
+    /** The same with a part of those parameters. */
+    public Call allowingOnly(Parameter... parameters) {
+        var allowed = new ArrayList<String>();
+        for (var parameter : parameters) {
+            if (parameter.place() == Parameter.Place.QUERY) {
+                allowed.add(parameter.name());
+            }
+        }
+        if (!request.method().equals(HttpMethods.GET)) {
+            allowed.add(Parameters.REASON.name());
+        }
+        for (var given : query()) {
+            if (!allowed.contains(given.first())) {
+                throw invalidParameter(
+                        Shown.of(given.first()),
+                        given.second(),
+                        allowed.isEmpty()
+                                ? "this endpoint takes no query parameters"
+                                : "the valid parameters are " + String.join(", ", allowed));
+            }
+        }
+        return this;
+    }
+
+    public Optional<String> parameter(Parameter parameter) {
+        return query().stream()
+                .filter(pair -> pair.first().equals(parameter.name()))
+                .map(pair -> pair.second())
+                .findFirst();
+    }
+
+    /** The number in a parameter, within its limits; when it is not given, its default or else 0. */
+    public long number(Parameter parameter) {
+        long least = parameter.least().orElse(Long.MIN_VALUE);
+        long most = parameter.most().orElse(Long.MAX_VALUE);
+        return parameter(parameter)
+                .map(value -> number(parameter.name(), value, least, most))
+                .or(parameter::usual)
+                .orElse(0L);
+    }
+
+    /** The number in {@code value}, which was given as {@code name}. */
+    public static long number(String name, String value, long least, long most) {
+        try {
+            var number = Long.parseLong(value);
+            if (number >= least && number <= most) {
+                return number;
+            }
+        } catch (NumberFormatException noNumber) {
+            // The sentence below is for both.
+        }
+        throw invalidParameter(name, value, "expected an integer from %d to %d".formatted(least, most));
+    }
+
+    public boolean flag(Parameter parameter) {
+        return parameter(parameter)
+                .map(value -> switch (value) {
+                    case "true" -> true;
+                    case "false" -> false;
+                    default -> throw invalidParameter(parameter.name(), value, "expected true or false");
+                })
+                .orElse(false);
+    }
+
+    public static Rejection invalidParameter(String name, String value, String rule) {
+        return new Rejection(
+                Fault.INVALID_PARAMETER,
+                "%s='%s': %s".formatted(name, Shown.of(value), rule),
+                List.of(Violation.of(name, value, rule)));
+    }
+
+    public Optional<String> header(String name) {
+        return request.getHeader(name).map(HttpHeader::value);
+    }
+
+    public String path() {
+        return request.getUri().getPathString();
+    }
+
+    private List<akka.japi.Pair<String, String>> query() {
+        try {
+            return request.getUri().query().toList();
+        } catch (IllegalUriException malformed) {
+            throw new Rejection(Fault.MALFORMED_REQUEST, "cannot parse the query string");
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.matriarch.http.internal.route;
+
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import io.matriarch.http.wire.Problem.Violation;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/** A request that is not carried out, on its way to the one place that turns it into a problem. No stack: it is an answer. */
+public final class Rejection extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    private final transient Fault fault;
+    private final transient List<Violation> violations;
+    private final transient Map<String, String> headers;
+
+    public Rejection(Fault fault, String detail) {
+        this(fault, detail, List.of());
+    }
+
+    public Rejection(Fault fault, String detail, List<Violation> violations) {
+        this(fault, detail, violations, Map.of());
+    }
+
+    private Rejection(Fault fault, String detail, List<Violation> violations, Map<String, String> headers) {
+        super(detail, null, false, false);
+        this.fault = fault;
+        this.violations = List.copyOf(violations);
+        this.headers = headers;
+    }
+
+    /** The path is one of ours, the method is none of {@code allowed}. */
+    public static Rejection ofMethod(String method, Collection<String> allowed) {
+        var methods = String.join(", ", allowed);
+        return new Rejection(Fault.METHOD_NOT_ALLOWED, "method %s is not allowed; use %s".formatted(method, methods))
+                .withHeader("Allow", methods);
+    }
+
+    /** The same, answered with that one header. */
+    public Rejection withHeader(String name, String value) {
+        return new Rejection(fault, detail(), violations, Map.of(name, value));
+    }
+
+    public Fault fault() {
+        return fault;
+    }
+
+    public String detail() {
+        return String.valueOf(getMessage());
+    }
+
+    public List<Violation> violations() {
+        return violations;
+    }
+
+    public HttpResponse withItsHeaders(HttpResponse response) {
+        return response.addHeaders(headers.entrySet().stream()
+                .<HttpHeader>map(header -> RawHeader.create(header.getKey(), header.getValue()))
+                .toList());
+    }
+}

@@ -1,0 +1,202 @@
+package io.matriarch.http.internal.site;
+
+import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.http.internal.operation.AffectedClusters;
+import io.matriarch.http.internal.operation.CommandResource;
+import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Bodies;
+import io.matriarch.http.internal.route.Call;
+import io.matriarch.http.internal.route.Contract;
+import io.matriarch.http.internal.route.Fault;
+import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.Permissions;
+import io.matriarch.http.internal.route.Rejection;
+import io.matriarch.http.internal.route.Route;
+import io.matriarch.http.wire.DryRunRequest;
+import io.matriarch.http.wire.internal.SiteBody;
+import io.matriarch.http.wire.internal.SiteRequests;
+import io.matriarch.protocol.access.Caller;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRequest;
+import io.matriarch.protocol.internal.site.SiteToken;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The status of a pair of clusters, and the commands that change its direction. */
+public final class SiteResource {
+
+    private static final String SITE = "/v1/clusters/{name}/site";
+
+    private final ClusterGateway gateway;
+
+    public SiteResource(ClusterGateway gateway) {
+        this.gateway = gateway;
+    }
+
+    public List<Route> routes() {
+        var commands = new CommandResource(gateway);
+        var affected = new AffectedClusters(gateway);
+        return List.of(
+                Route.get("/v1/sites", this::ofAll)
+                        .checkingScope()
+                        .as(Contract.of("List the clusters that have another site.")
+                                .returning(SiteBody.All.class, "One entry for each cluster.")),
+                Route.get(SITE, this::status)
+                        .as(Contract.of(
+                                        "Show the direction and the lag of a cluster's pair; 404 if it has no other site.")
+                                .returning(SiteBody.class, "The status.")),
+                Route.post(SITE + "/switchover", this::switchover)
+                        .as(Contract.command("Make this standby cluster writable, and its upstream the standby.")
+                                .noting(
+                                        "The caller needs access to both. The answer has the events and the sequence number of the upstream; the operation ends with `site-switch-ended` in both journals.")
+                                .reading(SiteRequests.Planned.class, "{}")),
+                Route.post(SITE + "/demote", affected.withOtherSite(commands.carryOut(SiteResource::demote)))
+                        .as(Contract.command("Stop writes at this site and issue a token.")
+                                .noting("The status of the site has the token once it is issued.")
+                                .reading(SiteRequests.Planned.class, "{}")),
+                Route.post(SITE + "/promote", affected.withOtherSite(commands.carryOut(SiteResource::promote)))
+                        .as(Contract.command("Make this standby cluster writable.")
+                                .noting(
+                                        "Without `token` and `force` it takes the token that the other site's servers show.")
+                                .reading(SiteRequests.Promote.class, "{\"force\":true,\"dryRun\":true}")),
+                Route.post(SITE + "/refuse", affected.withOtherSite(commands.carryOut(SiteResource::refuse)))
+                        .as(
+                                Contract.command("Refuse a token for good, so that its issuer becomes writable again.")
+                                        .reading(
+                                                SiteRequests.Refuse.class,
+                                                "{\"token\":\"site1:4f1c9a:1:pg-test:7268616322854375442:1:0/3000100:1:9f667fa9\"}")),
+                Route.post(SITE + "/rejoin", affected.withOtherSite(commands.carryOut(SiteResource::rejoin)))
+                        .as(Contract.command(
+                                        "Make a fenced cluster the standby; WAL that the other site lacks goes to quarantine.")
+                                .reading(DryRunRequest.class, "{}")));
+    }
+
+    private CompletionStage<HttpResponse> ofAll(Call call) {
+        var caller = call.allowing().caller();
+        return gateway.all().thenApply(views -> {
+            var visible = views.stream()
+                    .filter(view -> caller.mayAccess(view.state().name()))
+                    .toList();
+            return Answers.json(200, SiteBody.All.of(visible));
+        });
+    }
+
+    /** A peer that does not respond is left out. */
+    private CompletionStage<HttpResponse> status(Call call) {
+        return view(call.allowing())
+                .thenCompose(view -> SitePair.of(view.state().settings())
+                        .map(SitePair::peer)
+                        .filter(call.caller()::mayAccess)
+                        .map(peer -> gateway.view(peer).exceptionally(_ -> Optional.empty()))
+                        .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()))
+                        .thenApply(peer -> SiteBody.of(view, peer.stream().toList())
+                                .orElseThrow(() -> new Rejection(
+                                        Fault.NO_SUCH_RESOURCE,
+                                        SitePair.isIn(view.state().settings())
+                                                ? call.cluster() + " has no leader yet"
+                                                : unpaired(call.cluster())))))
+                .thenApply(body -> Answers.json(200, body));
+    }
+
+    /** The path names the standby cluster. The answer is that of the writable one, where the operation begins. */
+    private CompletionStage<HttpResponse> switchover(Call call) {
+        var body = Bodies.read(call.allowing(), SiteRequests.Planned.class);
+        var dropSlots = body.dropSlots().orElse(false);
+        var dryRun = body.dryRun().orElse(false);
+        var check = new ClusterCommand.Site(new SiteRequest.Check(dropSlots), dryRun);
+        var demote = new ClusterCommand.Site(new SiteRequest.Demote(true, dropSlots), dryRun);
+        var by = call.attribution();
+        return view(call)
+                .thenCompose(view -> peerOf(view.state(), call.caller()))
+                .thenCompose(peer -> new CommandResource(gateway)
+                        .precondition(call, call.cluster())
+                        .thenCompose(_ -> gateway.execute(call.cluster(), check, by))
+                        .thenCompose(checked -> checked instanceof CommandAnswer.Accepted ready
+                                ? gateway.execute(peer, demote, by).thenApply(answer -> withLossesOf(ready, answer))
+                                : CompletableFuture.completedStage(checked))
+                        .thenApply(answer -> CommandResource.answer(peer, answer, by)));
+    }
+
+    /** Each site knows of slots that would be lost. */
+    private static CommandAnswer withLossesOf(CommandAnswer.Accepted standby, CommandAnswer answer) {
+        return answer instanceof CommandAnswer.Accepted accepted
+                ? standby.destroys().map(accepted::destroying).orElse(accepted)
+                : answer;
+    }
+
+    private CompletionStage<ClusterName> peerOf(ClusterState standby, Caller caller) {
+        var peer = SitePair.of(standby.settings())
+                .orElseThrow(() -> contradiction(unpaired(standby.name())))
+                .peer();
+        if (!caller.mayAccess(peer)) {
+            throw Permissions.outOfScope(caller, "a site switchover also concerns cluster " + peer);
+        }
+        return gateway.view(peer)
+                .thenApply(view -> view.map(ClusterView::state)
+                        .filter(other -> SiteBody.arePaired(standby, other))
+                        .orElseThrow(() -> contradiction(
+                                "this installation has no other cluster %1$s that names %2$s in pg_site_peer and has its system identifier; run `matriarch site demote %1$s` at the other site, then `matriarch site promote %2$s --token TOKEN` here"
+                                        .formatted(peer, standby.name())))
+                        .name());
+    }
+
+    private static ClusterCommand demote(Call call) {
+        var body = Bodies.read(call.allowing(), SiteRequests.Planned.class);
+        return new ClusterCommand.Site(
+                new SiteRequest.Demote(false, body.dropSlots().orElse(false)),
+                body.dryRun().orElse(false));
+    }
+
+    private static ClusterCommand promote(Call call) {
+        var body = Bodies.read(call.allowing(), SiteRequests.Promote.class);
+        var force = body.force().orElse(false);
+        if (force && body.token().isPresent()) {
+            throw Bodies.invalid("/force", "give either token or force");
+        }
+        return new ClusterCommand.Site(
+                new SiteRequest.Promote(
+                        body.token().map(SiteResource::token),
+                        force ? SiteRequest.Force.WITHOUT_PRIMARY : SiteRequest.Force.NEVER),
+                body.dryRun().orElse(false));
+    }
+
+    private static ClusterCommand refuse(Call call) {
+        var body = Bodies.read(call.allowing(), SiteRequests.Refuse.class);
+        return new ClusterCommand.Site(
+                new SiteRequest.Refuse(token(body.token())), body.dryRun().orElse(false));
+    }
+
+    private static ClusterCommand rejoin(Call call) {
+        var body = Bodies.read(call.allowing(), DryRunRequest.class);
+        return new ClusterCommand.Site(new SiteRequest.Rejoin(), body.dryRun().orElse(false));
+    }
+
+    private static SiteToken token(String text) {
+        return SiteToken.parse(text.strip())
+                .orElseThrow(() ->
+                        Bodies.invalid("/token", "expected the whole token as `matriarch site demote` prints it"));
+    }
+
+    private CompletionStage<ClusterView> view(Call call) {
+        var cluster = call.cluster();
+        return gateway.view(cluster).thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)));
+    }
+
+    private static String unpaired(ClusterName cluster) {
+        return "%s has no other site; apply both clusters from one inventory, or declare pg_site_peer and pg_site_hosts in each"
+                .formatted(cluster);
+    }
+
+    private static Rejection contradiction(String why) {
+        return new Rejection(Fault.of(new Refusal.Contradiction(List.of(why))), why);
+    }
+}

@@ -1,0 +1,104 @@
+package io.matriarch.inventory.internal.backup;
+
+import io.matriarch.calendar.Crontab;
+import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.TypedReader;
+import io.matriarch.protocol.spec.BackupSchedule;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Backups: whether, where to and for how long. Where the inventory says nothing of pgBackRest, nor when to take them, {@link io.matriarch.inventory.UnsaidBackups}
+ * decides.
+ */
+public final class BackupReader {
+
+    /** Whoever declares one of these has said whether there are backups. */
+    public static final List<String> DECISIVE = List.of("pgbackrest_enabled", "pgbackrest_method", "pgbackrest_repo");
+
+    private static final String REPOSITORIES = "pgbackrest_repo must be a mapping of repository names to their options";
+
+    private final TypedReader reader;
+
+    public BackupReader(TypedReader reader) {
+        this.reader = reader;
+    }
+
+    public Optional<DeclaredBackups> read(HostVariables host) {
+        var enabled = host.get("pgbackrest_enabled").flatMap(reader::bool);
+        var repositories = host.get("pgbackrest_repo").flatMap(at -> reader.mapping(at, REPOSITORIES));
+        var method = host.get("pgbackrest_method")
+                .flatMap(at -> reader.text(at, "pgbackrest_method must be the name of a repository, such as local"));
+        var schedule = schedule(host);
+        var wanted = enabled.orElse(method.isPresent()
+                || repositories.isPresent()
+                || schedule.isPresent()
+                || BackupOptionsReader.KEYS.stream()
+                        .anyMatch(key -> BackupOptionsReader.given(host, key).isPresent()));
+        if (!wanted) {
+            return Optional.empty();
+        }
+        var first = host.get("pgbackrest_init_backup").flatMap(reader::bool).filter(wantsFirst -> !wantsFirst);
+        return repository(host, "pgbackrest_method", method.orElse("local"))
+                .map(declared -> withSecond(host, declared))
+                .map(declared -> declared.with(new BackupOptionsReader(reader, host)::read))
+                .map(declared -> new DeclaredBackups(
+                        declared.spec()
+                                .at(schedule.or(declared.spec()::schedule))
+                                .withFirst(first),
+                        declared.secrets()));
+    }
+
+    /** @param key the variable that has named it */
+    private Optional<DeclaredBackups> repository(HostVariables host, String key, String name) {
+        var options = host.get("pgbackrest_repo")
+                .flatMap(at -> reader.mapping(at, REPOSITORIES)
+                        .flatMap(all -> all.get(name))
+                        .map(node -> at.field(name, node)))
+                .filter(at -> !TypedReader.isNull(at));
+        if (options.isPresent()) {
+            return RepositoryReader.read(reader, options.get());
+        }
+        return name.equals("local")
+                ? Optional.of(DeclaredBackups.LOCAL)
+                : reader.refuse(
+                        host.get(key).orElseThrow(),
+                        "pgbackrest_repo does not define this repository; define it, or set pgbackrest_enabled: false");
+    }
+
+    private DeclaredBackups withSecond(HostVariables host, DeclaredBackups first) {
+        var key = "pgbackrest_second_method";
+        var rule = key + " must be the name of a repository in another place than the first";
+        return BackupOptionsReader.given(host, key)
+                .flatMap(at -> reader.text(at, rule)
+                        .flatMap(name -> repository(host, key, name))
+                        .flatMap(second -> second.location().equals(first.location())
+                                ? reader.<DeclaredBackups>refuse(at, rule)
+                                : Optional.of(first.withSecond(second))))
+                .orElse(first);
+    }
+
+    /**
+     * Absent when nothing is scheduled, as in clusters that were declared before anything could be. Older versions of the distribution have
+     * backups among all that a node does by the calendar.
+     */
+    private Optional<BackupSchedule> schedule(HostVariables host) {
+        var key = host.get("pg_crontab").isPresent() ? "pg_crontab" : "node_crontab";
+        var rule = key + " must be a list of crontab(5) lines, such as 00 01 * * * pg-backup full";
+        var entries = new ArrayList<BackupSchedule.Entry>();
+        for (var line : host.get(key).map(at -> reader.list(at, rule)).orElse(List.of())) {
+            reader.text(line, rule).ifPresent(text -> {
+                var backup = Crontab.backup(text);
+                if (backup.isEmpty()) {
+                    reader.findings().adjusted(line, "only pg-backup commands are scheduled; this line is ignored");
+                } else if (Crontab.isValid(backup.get().times())) {
+                    entries.add(backup.get());
+                } else {
+                    reader.refuse(line, rule);
+                }
+            });
+        }
+        return Optional.of(new BackupSchedule(entries)).filter(_ -> !entries.isEmpty());
+    }
+}

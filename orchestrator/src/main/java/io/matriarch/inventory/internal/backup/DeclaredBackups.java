@@ -1,0 +1,53 @@
+package io.matriarch.inventory.internal.backup;
+
+import io.matriarch.protocol.agent.BackupSecrets;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.internal.backup.BackrestOptions;
+import io.matriarch.protocol.spec.BackupOptions;
+import io.matriarch.protocol.spec.BackupSchedule;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/** Backups as the file declares them, with the clear text of what opens their repository. */
+public record DeclaredBackups(BackupSpec spec, BackupSecrets secrets) {
+
+    /**
+     * Where nothing is said of the repository: below the directory of each instance, a full one each night. By that the older ones go, and
+     * the WAL that only they need.
+     */
+    public static final DeclaredBackups LOCAL = new DeclaredBackups(
+            BackupSpec.LOCAL.at(
+                    Optional.of(new BackupSchedule(List.of(new BackupSchedule.Entry("00 01 * * *", BackupType.FULL))))),
+            BackupSecrets.NONE);
+
+    DeclaredBackups with(UnaryOperator<BackupOptions> change) {
+        return new DeclaredBackups(spec.with(change.apply(spec.options())), secrets);
+    }
+
+    /** With more secret options of repository 1 or 2. */
+    DeclaredBackups withSecrets(int repository, SortedMap<String, Secret> options) {
+        var all = new TreeMap<>(secrets.byName());
+        options.forEach((name, secret) -> all.put(BackrestOptions.prefix(repository) + name, secret));
+        var revisions = new TreeMap<String, Integer>();
+        all.keySet().forEach(name -> revisions.put(name, 1));
+        return new DeclaredBackups(
+                spec.with(spec.options().withSecretRevisions(revisions)),
+                new BackupSecrets(secrets.access(), secrets.cipher(), Optional.of(all)));
+    }
+
+    /** With the repository of {@code other} as repository 2. */
+    DeclaredBackups withSecond(DeclaredBackups other) {
+        return with(options -> options.withSecond(BackrestOptions.repository(other.spec, 1)))
+                .withSecrets(2, BackrestOptions.secrets(other.secrets, 1));
+    }
+
+    /** The options that say where repository 1 is. */
+    SortedMap<String, String> location() {
+        return BackrestOptions.location(spec, 1);
+    }
+}

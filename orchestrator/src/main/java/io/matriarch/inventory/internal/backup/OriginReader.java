@@ -1,0 +1,130 @@
+package io.matriarch.inventory.internal.backup;
+
+import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.TypedReader;
+import io.matriarch.inventory.internal.variable.Value;
+import io.matriarch.inventory.yaml.YamlNode.Mapping;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.text.NearMiss;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** {@code pg_pitr}: from which backup a cluster gets its first data. */
+public final class OriginReader {
+
+    private static final String RULE =
+            "pg_pitr must be a mapping, such as { cluster: pg-test, time: '2026-01-02 03:04:05+00' }";
+
+    /** Each excludes the others; without any of them all archived WAL is applied. */
+    private static final List<String> TARGETS = List.of("time", "lsn", "xid", "name");
+
+    private static final List<String> KEYS = List.of("cluster", "type", "set", "timeline", "exclusive", "archive");
+
+    /** How the distribution goes about it; here a cluster is made as any other. */
+    private static final List<String> NOT_NEEDED =
+            List.of("action", "backup", "data", "db_exclude", "db_include", "link_map", "port", "process");
+
+    private final TypedReader reader;
+
+    public OriginReader(TypedReader reader) {
+        this.reader = reader;
+    }
+
+    public Optional<Origin> read(HostVariables host) {
+        return host.get("pg_pitr")
+                .flatMap(at -> reader.mapping(at, RULE).flatMap(options -> read(new Options(at, options), host)));
+    }
+
+    /** A value of the mapping, by its name. */
+    private record Options(Value at, Mapping mapping) {
+
+        Optional<Value> get(String name) {
+            return mapping.get(name).map(node -> at.field(name, node)).filter(value -> !TypedReader.isNull(value));
+        }
+    }
+
+    private Optional<Origin> read(Options options, HostVariables host) {
+        options.mapping().entries().keySet().forEach(key -> check(key, options.at()));
+        var cluster = options.get("cluster")
+                .or(() -> host.get("pg_cluster"))
+                .flatMap(value ->
+                        reader.named(value, "cluster must be a cluster name, such as pg-test", ClusterName::new));
+        var restoration = restoration(options);
+        if (cluster.isEmpty() || restoration.isEmpty()) {
+            return Optional.empty();
+        }
+        reader.findings()
+                .adjusted(
+                        options.at(),
+                        "pg_pitr applies only when the cluster is created; use matriarch restore for an existing cluster");
+        return Optional.of(new Origin(
+                cluster.get(), restoration.get(), options.get("archive").flatMap(reader::bool)));
+    }
+
+    /** A target that is misspelt would be none, and the cluster would begin with all that is in the archive. */
+    private void check(String key, Value at) {
+        if (NOT_NEEDED.contains(key)) {
+            reader.findings()
+                    .adjusted(
+                            at,
+                            "pg_pitr.%s is ignored: a restored cluster is always restored in full and promoted"
+                                    .formatted(key));
+        } else if (!KEYS.contains(key) && !TARGETS.contains(key)) {
+            var known = Stream.concat(KEYS.stream(), TARGETS.stream()).toList();
+            reader.refuse(at, "pg_pitr has no field %s%s".formatted(key, NearMiss.question(key, known)));
+        }
+    }
+
+    private Optional<Restoration> restoration(Options options) {
+        var named = TARGETS.stream().filter(key -> options.get(key).isPresent()).toList();
+        if (named.size() > 1) {
+            return reader.refuse(
+                    options.at(), "pg_pitr must have only one recovery target, but has " + String.join(" and ", named));
+        }
+        var target = named.isEmpty() ? withoutValue(options) : target(options, named.getFirst());
+        var backup = options.get("set")
+                .flatMap(value -> reader.text(value, "set must be a backup label or latest"))
+                .filter(label -> !label.equals("latest"));
+        var timeline = options.get("timeline")
+                .flatMap(value -> reader.text(value, "timeline must be a number or latest"))
+                .filter(number -> !number.equals("latest"));
+        var exclusive = options.get("exclusive").flatMap(reader::bool).orElse(false);
+        return target.flatMap(to -> {
+            try {
+                return Optional.of(new Restoration(
+                        to, backup, timeline.map(Integer::parseInt).map(Timeline::new), exclusive));
+            } catch (NumberFormatException noNumber) {
+                return reader.refuse(options.at(), "timeline must be a number or latest");
+            } catch (IllegalArgumentException broken) {
+                return reader.refuse(options.at(), String.valueOf(broken.getMessage()));
+            }
+        });
+    }
+
+    private Optional<RecoveryTarget> withoutValue(Options options) {
+        var rule = "type must be default or immediate when none of time, lsn, xid and name is set";
+        var type =
+                options.get("type").flatMap(value -> reader.text(value, rule)).orElse("default");
+        return switch (type) {
+            case "default" -> Optional.of(new RecoveryTarget.EndOfWal());
+            case "immediate" -> Optional.of(new RecoveryTarget.EndOfBackup());
+            default -> reader.refuse(options.get("type").orElse(options.at()), rule);
+        };
+    }
+
+    private Optional<RecoveryTarget> target(Options options, String kind) {
+        var value = options.get(kind).orElseThrow();
+        return reader.text(value, kind + " must be a string").flatMap(text -> {
+            try {
+                return Optional.of(RecoveryTarget.parse(kind, Optional.of(text)));
+            } catch (IllegalArgumentException broken) {
+                return reader.refuse(value, String.valueOf(broken.getMessage()));
+            }
+        });
+    }
+}

@@ -1,0 +1,48 @@
+package io.matriarch.inventory.internal.catalog;
+
+import io.matriarch.inventory.internal.variable.TypedReader;
+import io.matriarch.inventory.internal.variable.Value;
+import io.matriarch.protocol.agent.Secret;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/** {@code baseline} of the databases of one cluster: SQL in a file that came along with the inventory. It may create roles with passwords. */
+final class BaselineReader {
+
+    /** Every agent of the cluster gets all of them in one message. */
+    private static final int MOST_BYTES = 256 << 10;
+
+    private static final Pattern OF_PSQL = Pattern.compile("(?im)^(\\\\|COPY\\b.*\\bFROM\\s+STDIN\\b)");
+
+    private final TypedReader reader;
+    private int bytes;
+
+    BaselineReader(TypedReader reader) {
+        this.reader = reader;
+    }
+
+    Optional<Secret> read(Value at) {
+        var sql = reader.file(
+                at,
+                "baseline must be a file name",
+                "file not found in the inventory's directory or its files/ subdirectory; the database is created without a baseline");
+        bytes += sql.map(text -> text.getBytes(StandardCharsets.UTF_8).length).orElse(0);
+        if (bytes > MOST_BYTES) {
+            return reader.refuse(
+                    at, "the baselines of a cluster must not exceed %d KiB in total".formatted(MOST_BYTES >> 10));
+        }
+        if (sql.filter(text -> OF_PSQL.matcher(text).find()).isPresent()) {
+            return reader.refuse(
+                    at, "a baseline must be plain SQL, without psql meta-commands (\\) or COPY FROM stdin");
+        }
+        return sql.map(Secret::new);
+    }
+
+    /** A mark that tells one from another and nothing of what is in it. */
+    static String mark(Secret baseline) {
+        return UUID.nameUUIDFromBytes(baseline.value().getBytes(StandardCharsets.UTF_8))
+                .toString();
+    }
+}

@@ -1,0 +1,70 @@
+package io.matriarch.inventory.internal.catalog;
+
+import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.TypedReader;
+import io.matriarch.inventory.internal.variable.Value;
+import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.protocol.spec.RoleSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The role of administrators or that of monitoring. The distribution makes them in every cluster, so their names and passwords have
+ * variables of their own.
+ *
+ * @param usual the role where nobody says more of it
+ */
+public record KnownAccount(RoleSpec usual, Value password) {
+
+    /** The variables that are read here. */
+    public static final List<String> KEYS =
+            List.of("pg_admin_username", "pg_admin_password", "pg_monitor_username", "pg_monitor_password");
+
+    /** Those whose passwords are declared. */
+    public static List<KnownAccount> of(HostVariables host, TypedReader reader) {
+        return Stream.of(
+                        read(host, reader, "pg_admin", administrator()),
+                        read(host, reader, "pg_monitor", MetricsSpec.ROLE))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /** What both are called, whether or not their passwords are declared. */
+    public static List<String> names(HostVariables host) {
+        return List.of(
+                host.get("pg_admin_username")
+                        .flatMap(Value::text)
+                        .orElse(administrator().name().value()),
+                host.get("pg_monitor_username")
+                        .flatMap(Value::text)
+                        .orElse(MetricsSpec.ROLE.name().value()));
+    }
+
+    private static RoleSpec administrator() {
+        return new RoleSpec(
+                new RoleName("dbuser_dba"),
+                1,
+                true,
+                true,
+                false,
+                false,
+                true,
+                false,
+                false,
+                -1,
+                List.of(new RoleName("dbrole_admin")),
+                Optional.empty());
+    }
+
+    private static Optional<KnownAccount> read(HostVariables host, TypedReader reader, String prefix, RoleSpec usual) {
+        var role = host.get(prefix + "_username")
+                .flatMap(at -> reader.named(at, RoleReader.NAME_RULE, RoleName::new))
+                .map(usual::named)
+                .orElse(usual);
+        return host.get(prefix + "_password")
+                .filter(at -> !TypedReader.isNull(at) && !RoleReader.OURS.contains(role.name()))
+                .map(at -> new KnownAccount(role, at));
+    }
+}

@@ -1,0 +1,320 @@
+package io.matriarch.inventory.internal.catalog;
+
+import io.matriarch.inventory.internal.variable.InventoryKeys;
+import io.matriarch.inventory.internal.variable.PoolFields;
+import io.matriarch.inventory.internal.variable.RecordFields;
+import io.matriarch.inventory.internal.variable.TypedReader;
+import io.matriarch.inventory.internal.variable.Value;
+import io.matriarch.inventory.yaml.YamlNode.Scalar;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.spec.Farewell;
+import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
+import io.matriarch.protocol.spec.RoleDetails;
+import io.matriarch.protocol.spec.RoleDetails.Grant;
+import io.matriarch.protocol.spec.RoleSpec;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** {@code pg_default_roles} and {@code pg_users}. */
+public final class RoleReader {
+
+    private static final List<String> OF_ROLE = List.of(
+            "name",
+            "password",
+            "login",
+            "superuser",
+            "createdb",
+            "createrole",
+            "inherit",
+            "replication",
+            "bypassrls",
+            "connlimit",
+            "roles",
+            "comment",
+            "state",
+            "expire_in",
+            "expire_at",
+            "parameters");
+    private static final List<String> LATER = List.of("pool_size", "search_path");
+
+    private static final List<String> ACTED_ON =
+            Stream.concat(OF_ROLE.stream(), PoolFields.OF_USERS.stream()).toList();
+
+    /** The roles that the distribution makes in every cluster; made here, without login, where one is mentioned. */
+    static final List<RoleName> DEFAULT_ROLES =
+            List.of("dbrole_readonly", "dbrole_readwrite", "dbrole_admin", "dbrole_offline").stream()
+                    .map(RoleName::new)
+                    .toList();
+
+    /** Names that PostgreSQL refuses for roles: they are words of its GRANT and SET ROLE. */
+    private static final List<String> RESERVED = List.of("public", "none");
+
+    static final List<RoleName> OURS = List.of(InventoryKeys.SUPERUSER, new RoleName("replicator"));
+
+    static final String NAME_RULE =
+            "a role name must have 1 to 63 bytes and no control characters, must not start with pg_, and must not be public or none";
+    private static final String MEMBER_RULE =
+            "a granted role must be in pg_users, a predefined role (pg_...), or one of dbrole_readonly,"
+                    + " dbrole_readwrite, dbrole_admin, dbrole_offline";
+
+    private final TypedReader reader;
+    private final List<KnownAccount> accounts;
+    private final RoleName replicator;
+    private final List<RoleSpec> roles = new ArrayList<>();
+    private final List<PooledUser> pooled = new ArrayList<>();
+    private final SortedMap<RoleName, Secret> passwords = new TreeMap<>();
+    private final SortedMap<RoleName, Value> places = new TreeMap<>();
+
+    /**
+     * @param accounts whose passwords stand elsewhere; made also where no list names them
+     * @param replicator as whom members stream
+     */
+    public RoleReader(TypedReader reader, List<KnownAccount> accounts, RoleName replicator) {
+        this.reader = reader;
+        this.replicator = replicator;
+        this.accounts = accounts;
+    }
+
+    /**
+     * The declared roles, in the order of the file, and the clear text of their passwords.
+     *
+     * @param dropped those that are declared to be absent
+     * @param pooled those who may use the pooler: they log in with a password
+     */
+    public record Roles(
+            List<RoleSpec> roles,
+            SortedMap<RoleName, Secret> passwords,
+            SortedSet<RoleName> names,
+            List<Farewell> dropped,
+            List<PooledUser> pooled) {
+
+        /** Whether only a hash of its password is known, by which nobody can log in as it. */
+        public boolean isHashed(RoleName name) {
+            return Optional.ofNullable(passwords.get(name))
+                    .filter(Secret::isHash)
+                    .isPresent();
+        }
+    }
+
+    public Roles read(Optional<Value> defaults, Optional<Value> users) {
+        var wanted = new LinkedHashMap<RoleName, RecordFields>();
+        var dropped = new ArrayList<Farewell>();
+        records(defaults, "pg_default_roles")
+                .filter(fields -> !isOurs(fields))
+                .forEach(fields -> sort(fields, wanted, dropped));
+        records(users, "pg_users").forEach(fields -> sort(fields, wanted, dropped));
+        var names = new TreeSet<>(wanted.keySet());
+        wanted.forEach((name, fields) -> roles.add(role(name, fields, names)));
+        accounts.stream()
+                .filter(account -> !places.containsKey(account.usual().name()))
+                .forEach(account -> {
+                    names.add(account.usual().name());
+                    account(account);
+                });
+        return new Roles(List.copyOf(roles), passwords, names, dropped, List.copyOf(pooled));
+    }
+
+    private Stream<RecordFields> records(Optional<Value> list, String key) {
+        return list.stream()
+                .flatMap(value -> reader.list(value, key + " must be a list of users").stream())
+                .flatMap(item -> RecordFields.of(reader, item, key, ACTED_ON, LATER).stream());
+    }
+
+    /** The distribution lists the roles that every cluster has. */
+    private boolean isOurs(RecordFields fields) {
+        var ours = fields.get("name").flatMap(Value::text).filter(this::isOurs).isPresent();
+        if (ours) {
+            reader.findings().adjusted(fields.value(), "this role is managed by Matriarch; the declaration is ignored");
+        }
+        return ours;
+    }
+
+    private boolean isOurs(String name) {
+        return Stream.concat(OURS.stream(), Stream.of(replicator))
+                .map(RoleName::value)
+                .anyMatch(name::equals);
+    }
+
+    private void sort(RecordFields fields, Map<RoleName, RecordFields> wanted, List<Farewell> dropped) {
+        name(fields).ifPresent(name -> {
+            if (fields.isWanted("role")) {
+                wanted.put(name, fields);
+            } else if (DEFAULT_ROLES.contains(name)) {
+                reader.refuse(fields.value(), "the default group roles cannot be dropped");
+            } else {
+                dropped.add(Farewell.to(Farewell.Kind.ROLE, name.value()));
+            }
+        });
+    }
+
+    private Optional<RoleName> name(RecordFields fields) {
+        var at = fields.get("name");
+        if (at.isEmpty()) {
+            return reader.refuse(fields.value(), NAME_RULE);
+        }
+        return at.flatMap(
+                value -> reader.named(value, NAME_RULE, RoleName::new).filter(name -> mayBeDeclared(value, name)));
+    }
+
+    private boolean mayBeDeclared(Value at, RoleName name) {
+        if (name.value().startsWith("pg_") || RESERVED.contains(name.value())) {
+            reader.refuse(at, NAME_RULE);
+            return false;
+        }
+        if (isOurs(name.value())) {
+            reader.refuse(
+                    at,
+                    "the roles postgres and %s are managed by Matriarch and cannot be declared".formatted(replicator));
+            return false;
+        }
+        var before = places.putIfAbsent(name, at);
+        if (before != null) {
+            reader.refuse(at, "duplicate role: also declared at line %d".formatted(before.line()));
+            return false;
+        }
+        return true;
+    }
+
+    private void account(KnownAccount account) {
+        password(account.usual().name(), account.password()).ifPresent(secret -> {
+            passwords.put(account.usual().name(), secret);
+            if (PoolFields.canHold(reader, account.password(), secret)) {
+                pooled.add(new PooledUser(account.usual().name(), Optional.empty(), Optional.empty()));
+            }
+            roles.add(account.usual());
+        });
+    }
+
+    private RoleSpec role(RoleName name, RecordFields fields, SortedSet<RoleName> declared) {
+        var password = fields.get("password")
+                .or(() -> accounts.stream()
+                        .filter(account -> account.usual().name().equals(name))
+                        .map(KnownAccount::password)
+                        .findFirst())
+                .flatMap(at -> password(name, at));
+        password.ifPresent(secret -> passwords.put(name, secret));
+        new PoolFields(reader, fields)
+                .user(name, password.orElse(new Secret("")))
+                .filter(_ -> password.isPresent() && fields.flag("login", true))
+                .ifPresent(pooled::add);
+        var memberships = memberships(name, fields, declared);
+        return new RoleSpec(
+                name,
+                password.isPresent() ? 1 : 0,
+                fields.flag("login", true),
+                fields.flag("superuser", false),
+                fields.flag("createdb", false),
+                fields.flag("createrole", false),
+                fields.flag("inherit", true),
+                fields.flag("replication", false),
+                fields.flag("bypassrls", false),
+                fields.connectionLimit(),
+                memberships.roles().wanted(),
+                fields.text("comment"),
+                Optional.of(details(fields, memberships)).filter(details -> !details.equals(RoleDetails.NONE)));
+    }
+
+    /** Of two ends the distribution takes the one in days. */
+    private RoleDetails details(RecordFields fields, Memberships memberships) {
+        var days = fields.get("expire_in")
+                .flatMap(at -> reader.integer(at, 1, 100_000, "expire_in must be a number of days from 1 to 100000"))
+                .map(Math::toIntExact);
+        var until = fields.get("expire_at").flatMap(this::expiry);
+        return new RoleDetails(
+                fields.parameters(),
+                days,
+                days.isPresent() ? Optional.empty() : until,
+                Optional.of(memberships.roles().unwanted()).filter(some -> !some.isEmpty()),
+                Optional.of(memberships.grants()).filter(some -> !some.isEmpty()));
+    }
+
+    private Optional<Instant> expiry(Value at) {
+        var rule =
+                "expire_at must be infinity or a date, such as 2030-12-31; the password expires at 00:00 UTC on that date";
+        var text = at.node() instanceof Scalar scalar ? scalar.text() : "";
+        if (text.equals("infinity")) {
+            return Optional.of(RoleDetails.FOREVER);
+        }
+        try {
+            return Optional.of(
+                    LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant());
+        } catch (DateTimeParseException otherwise) {
+            return reader.refuse(at, rule);
+        }
+    }
+
+    private Optional<Secret> password(RoleName name, Value at) {
+        var rule = "password must be a string of 1 to 1024 characters";
+        var password = reader.secret(at, rule)
+                .filter(text -> !text.isEmpty() && text.length() <= 1024)
+                .map(Secret::new);
+        if (password.filter(Secret::isHash).isPresent()) {
+            if (name.equals(MetricsSpec.ROLE.name())) {
+                return reader.refuse(
+                        at, "must be a plain-text password, not a hash, because the exporters log in with it");
+            }
+            if (password.get().value().startsWith("md5")) {
+                reader.findings().adjusted(at, "an MD5 hash works only with access rules that have auth: md5");
+            }
+        }
+        return password.or(() -> reader.refuse(at, rule));
+    }
+
+    /**
+     * Of which roles it is a member, and of which it is one no more: those may be gone already.
+     *
+     * @param grants those of which more is said
+     */
+    private record Memberships(Wishes<RoleName> roles, List<Grant> grants) {}
+
+    private Memberships memberships(RoleName name, RecordFields fields, SortedSet<RoleName> declared) {
+        var memberships = new LinkedHashMap<RoleName, Boolean>();
+        var grants = new TreeMap<RoleName, Grant>();
+        for (var item : fields.list("roles", "roles must be a list of role names")) {
+            var wanted = RecordFields.isWanted(reader, item);
+            RecordFields.nameOf(reader, item, "pg_users[].roles", "state", "admin", "set", "inherit")
+                    .flatMap(at -> reader.named(at, MEMBER_RULE, RoleName::new)
+                            .filter(role -> !wanted || isKnown(role, declared) || refused(at, MEMBER_RULE))
+                            .filter(role -> !role.equals(name) || refused(at, "a role cannot be a member of itself")))
+                    .ifPresent(role -> {
+                        memberships.put(role, wanted);
+                        grants.put(role, grant(role, item));
+                    });
+        }
+        grants.values().removeIf(grant -> grant.equals(Grant.of(grant.role())));
+        return new Memberships(new Wishes<>(memberships), List.copyOf(grants.values()));
+    }
+
+    private Grant grant(RoleName role, Value item) {
+        return new Grant(
+                role,
+                RecordFields.flagOf(reader, item, "admin"),
+                RecordFields.flagOf(reader, item, "set"),
+                RecordFields.flagOf(reader, item, "inherit"));
+    }
+
+    private static boolean isKnown(RoleName role, SortedSet<RoleName> declared) {
+        return declared.contains(role)
+                || DEFAULT_ROLES.contains(role)
+                || role.value().startsWith("pg_");
+    }
+
+    private boolean refused(Value at, String rule) {
+        reader.refuse(at, rule);
+        return false;
+    }
+}

@@ -1,0 +1,128 @@
+package io.matriarch.inventory.internal.member;
+
+import io.matriarch.inventory.DeclaredCluster;
+import io.matriarch.inventory.internal.variable.AccessLine;
+import io.matriarch.inventory.internal.variable.Declarations;
+import io.matriarch.inventory.internal.variable.Identity;
+import io.matriarch.inventory.internal.variable.TypedReader;
+import io.matriarch.inventory.internal.variable.Value;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.spec.AccessRule;
+import io.matriarch.protocol.spec.AccessSpec;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.UpstreamSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** Standby clusters: whom {@code pg_upstream} of a declared primary names, and how that one lets them in. */
+public final class UpstreamReader {
+
+    /** Of a replica it is about a cascade. */
+    static final String RULE = "pg_upstream must be an address outside the cluster on a primary, such as 10.10.10.11 or"
+            + " 10.10.10.11:5436, and the address of another member on a replica";
+
+    private static final Pattern WITH_PORT = Pattern.compile("([^:]+):([0-9]{1,5})");
+
+    private final TypedReader reader;
+
+    public UpstreamReader(TypedReader reader) {
+        this.reader = reader;
+    }
+
+    /**
+     * Of whom a cluster is a standby.
+     *
+     * @param usualPort where the address has none
+     */
+    public Optional<UpstreamSpec> read(Identity primary, List<Identity> members, int usualPort) {
+        var upstream = TagReader.upstreamOf(primary)
+                .flatMap(value -> reader.named(value, RULE, text -> parse(value, text, usualPort))
+                        .filter(from -> isOutside(from, members))
+                        .or(() -> reader.refuse(value, RULE)))
+                .map(from -> new UpstreamSpec(
+                        from.address(),
+                        from.port(),
+                        primary.host().get("pg_delay").flatMap(new TagReader(reader)::interval)));
+        upstream.flatMap(_ -> primary.host().get("pg_pitr"))
+                .filter(value -> !TypedReader.isNull(value))
+                .ifPresent(value -> reader.refuse(value, "pg_pitr and pg_upstream cannot be used together"));
+        return upstream;
+    }
+
+    private UpstreamSpec parse(Value at, String text, int usualPort) {
+        var parts = WITH_PORT.matcher(text);
+        var host = reader.addresses().resolved(at, parts.matches() ? parts.group(1) : text, RULE);
+        return new UpstreamSpec(new NodeAddress(host), parts.matches() ? Integer.parseInt(parts.group(2)) : usualPort);
+    }
+
+    private static boolean isOutside(UpstreamSpec upstream, List<Identity> members) {
+        return upstream.address().isOfOneMachine()
+                && upstream.port() >= 1
+                && upstream.port() <= 65_535
+                && members.stream()
+                        .noneMatch(member -> member.address()
+                                .filter(upstream.address()::equals)
+                                .isPresent());
+    }
+
+    /** The same clusters, where each lets in those that are declared to be standbys of it. */
+    public static SortedMap<ClusterName, DeclaredCluster> admitted(SortedMap<ClusterName, DeclaredCluster> clusters) {
+        var all = new TreeMap<>(clusters);
+        clusters.values().stream()
+                .map(DeclaredCluster::spec)
+                .forEach(standby -> standby.settings()
+                        .inside()
+                        .upstream()
+                        .flatMap(upstream -> owner(upstream, clusters))
+                        .ifPresent(owner -> {
+                            all.computeIfPresent(owner.name(), (_, cluster) -> admitting(cluster, standby));
+                            all.computeIfPresent(standby.name(), (_, copy) -> streamingAs(owner, copy));
+                        }));
+        return all;
+    }
+
+    /** The roles come with the copy. */
+    private static DeclaredCluster streamingAs(ClusterSpec owner, DeclaredCluster copy) {
+        var role = owner.settings().inside().replicationRole();
+        var settings = copy.spec().settings();
+        return Declarations.with(copy, settings.withInterior(settings.inside().streamingAs(role)));
+    }
+
+    public static Optional<ClusterSpec> owner(UpstreamSpec upstream, SortedMap<ClusterName, DeclaredCluster> clusters) {
+        return clusters.values().stream()
+                .map(DeclaredCluster::spec)
+                .filter(spec -> spec.instances().stream()
+                        .anyMatch(instance -> instance.address().equals(upstream.address())))
+                .findFirst();
+    }
+
+    private static DeclaredCluster admitting(DeclaredCluster cluster, ClusterSpec standby) {
+        var inside = cluster.spec().settings().inside();
+        var access = inside.access().orElse(AccessSpec.NONE);
+        var rule = new AccessRule(
+                "standby cluster " + standby.name(),
+                AccessRule.Scope.EVERYWHERE,
+                standby.instances().stream()
+                        .map(InstanceSpec::address)
+                        .flatMap(address -> AccessLine.network(address.value()).stream())
+                        .map(network -> new AccessRule.Line(
+                                "host",
+                                "replication,all",
+                                inside.replicationRole().value(),
+                                Optional.of(network),
+                                "scram-sha-256"))
+                        .toList());
+        var admitting =
+                Declarations.with(cluster, cluster.spec().settings().withInterior(inside.with(access.and(rule))));
+        return Declarations.with(
+                admitting,
+                cluster.spec().instances().stream()
+                        .map(instance -> instance.with(instance.own().map(own -> own.and(rule))))
+                        .toList());
+    }
+}

@@ -1,0 +1,58 @@
+package io.matriarch.inventory.internal.variable;
+
+import io.matriarch.inventory.DeclaredCluster;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.InstanceSpec;
+import java.util.List;
+import java.util.Optional;
+
+/** Changed copies of a {@link DeclaredCluster}, and whether its cluster exists already. */
+public final class Declarations {
+
+    private Declarations() {}
+
+    public static DeclaredCluster with(DeclaredCluster declared, ClusterSettings settings) {
+        return with(
+                declared,
+                new ClusterSpec(
+                        declared.spec().name(), settings, declared.spec().instances()));
+    }
+
+    public static DeclaredCluster with(DeclaredCluster declared, List<InstanceSpec> instances) {
+        return with(
+                declared,
+                new ClusterSpec(declared.spec().name(), declared.spec().settings(), instances));
+    }
+
+    private static DeclaredCluster with(DeclaredCluster declared, ClusterSpec other) {
+        return new DeclaredCluster(
+                other,
+                declared.passwords(),
+                declared.ownPasswords(),
+                declared.backupSecrets(),
+                declared.baselines(),
+                declared.variables(),
+                declared.restPassword());
+    }
+
+    static DeclaredCluster withRestPassword(DeclaredCluster declared, Secret password) {
+        return new DeclaredCluster(
+                declared.spec(),
+                declared.passwords(),
+                declared.ownPasswords(),
+                declared.backupSecrets(),
+                declared.baselines(),
+                declared.variables(),
+                Optional.of(password));
+    }
+
+    public static boolean isThere(ClusterState state) {
+        return switch (state.lifecycle()) {
+            case MANAGED, LEAVING -> true;
+            case UNKNOWN, REMOVED -> false;
+        };
+    }
+}

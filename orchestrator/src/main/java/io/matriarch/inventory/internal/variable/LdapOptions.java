@@ -1,0 +1,49 @@
+package io.matriarch.inventory.internal.variable;
+
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * What follows {@code ldap} in a line of pg_hba.conf. A line that PostgreSQL does not take keeps a server from starting, so it has to be
+ * whole; and a password in it would stand in the journal.
+ *
+ * @see <a href="https://www.postgresql.org/docs/15/auth-ldap.html">LDAP authentication</a>
+ */
+final class LdapOptions {
+
+    /** A user's name between the two is who logs in. */
+    private static final List<String> OF_A_BIND = List.of("ldapprefix", "ldapsuffix");
+
+    /** The user is looked for, and then logs in as who was found. */
+    private static final List<String> OF_A_SEARCH = List.of("ldapbasedn", "ldapsearchattribute", "ldapsearchfilter");
+
+    private LdapOptions() {}
+
+    /** Whether PostgreSQL knows what to do with these. */
+    static boolean areWhole(List<String> options) {
+        var values = new TreeMap<String, String>();
+        for (var option : options) {
+            var parts = option.split("=", 2);
+            if (parts.length != 2 || values.put(parts[0], parts[1].replace("\"", "")) != null) {
+                return false;
+            }
+        }
+        var binds = values.keySet().stream().anyMatch(OF_A_BIND::contains);
+        var searches = values.containsKey("ldapbasedn");
+        var byBoth = values.containsKey("ldapsearchattribute") && values.containsKey("ldapsearchfilter");
+        return values.containsKey("ldapserver")
+                && binds != searches
+                && !byBoth
+                && values.entrySet().stream().allMatch(option -> isKnown(option.getKey(), option.getValue(), binds));
+    }
+
+    private static boolean isKnown(String name, String value, boolean binds) {
+        return switch (name) {
+            case "ldapserver" -> value.matches("[\\w.: -]+");
+            case "ldapport" -> value.matches("[0-9]{1,5}");
+            case "ldapscheme" -> value.matches("ldaps?");
+            case "ldaptls" -> value.matches("[01]");
+            default -> (binds ? OF_A_BIND : OF_A_SEARCH).contains(name);
+        };
+    }
+}

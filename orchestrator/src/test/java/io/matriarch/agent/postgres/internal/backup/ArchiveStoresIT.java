@@ -1,0 +1,182 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.BackedUpHerd;
+import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.PostgresServer;
+import io.matriarch.agent.postgres.StoreServers;
+import io.matriarch.agent.postgres.internal.server.ServerProcesses;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** archive-push.sh with a real server and a real pgBackRest. */
+final class ArchiveStoresIT {
+    private final StoreServers stores = new StoreServers();
+
+    ArchiveStoresIT() throws IOException {}
+
+    @AfterEach
+    void stopStores() throws IOException {
+        stores.close();
+    }
+
+    @Test
+    void aQuietCommitIsArchivedWithoutASwitch() throws Exception {
+        try (var cluster =
+                BackedUpHerd.of(stores, "pg_archive_timeout: 5s", "pgbackrest_options: { archive_async: false }")) {
+            assertThat(cluster.primary().query("SHOW archive_timeout")).isEqualTo("4s");
+            cluster.awaitArchived(
+                    1,
+                    cluster.primary()
+                            .query("INSERT INTO t VALUES (1) RETURNING pg_walfile_name(pg_current_wal_insert_lsn())"));
+        }
+    }
+
+    @Test
+    void aBacklogIsPushedAsynchronouslyDespiteStaleMarksAndPlaceholders() throws Exception {
+        try (var cluster = BackedUpHerd.of(stores, "pgbackrest_enabled: true")) {
+            var home = cluster.primary().home();
+            cluster.commitAndSwitch();
+            cluster.awaitNoBacklog();
+            signalArchiver(cluster, "STOP");
+            String[] segments = {cluster.commitAndSwitch(), cluster.commitAndSwitch(), cluster.commitAndSwitch()};
+            var spool = cluster.files().directory().resolve("spool/1/archive/pg-herd/out");
+            stores.sh("cd %s && touch -d yesterday %s.ok %s.ok".formatted(spool, segments[0], segments[2]));
+            var archive = Path.of(stores.sh("echo %s/backup/archive/pg-herd/*-1".formatted(home.directory())));
+            stores.sh("echo real >%s/00000002.history".formatted(archive));
+            stores.sh(
+                    "cd %s/pg_wal && for n in 2 3; do touch 0000000$n.history archive_status/0000000$n.history.ready; done"
+                            .formatted(home.data()));
+            signalArchiver(cluster, "CONT");
+
+            cluster.awaitArchived(1, segments);
+            cluster.awaitNoBacklog();
+            assertThat(home.logs().resolve("pg-herd-archive-push-async.log")).exists();
+            assertThat(archive.resolve("00000002.history")).hasContent("real");
+            assertThat(archive.resolve("00000003.history")).isEmptyFile();
+            assertThat(spool).isDirectoryNotContaining("glob:**.ok");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aStoreThatHangsKeepsNothingFromTheOtherAndCatchesUp(int hanging) throws Exception {
+        var other = 3 - hanging;
+        var repositories = "pgbackrest_repo: { r%d: { bundle: y, %s }, r%d: { bundle: y } }"
+                .formatted(hanging, stores.minio(), other);
+        try (var cluster =
+                BackedUpHerd.of(stores, repositories, "pgbackrest_method: r1", "pgbackrest_second_method: r2")) {
+            Herd.assertDone(cluster.backup(BackupType.FULL));
+            stores.signal("STOP");
+            String[] segments = {cluster.commitAndSwitch(), cluster.commitAndSwitch(), cluster.commitAndSwitch()};
+            cluster.awaitArchived(other, segments);
+            assertThat(cluster.backup(BackupType.INCR))
+                    .isInstanceOf(PostgresServer.Outcome.Failed.class)
+                    .asString()
+                    .contains("repository %d: completed".formatted(other));
+
+            stores.signal("CONT");
+            cluster.awaitArchived(hanging, segments);
+            cluster.awaitNoBacklog();
+            assertThat(cluster.backups(other)).hasSize(2);
+            assertThat(cluster.backups(hanging)).hasSize(1);
+        }
+    }
+
+    @Test
+    void aFullQueueDropsWalOnlyForTheRepositoryThatFails() throws Exception {
+        var repositories = "pgbackrest_repo: { nfs: { path: %s/nfs } }".formatted(stores.directory);
+        try (var cluster = BackedUpHerd.of(
+                stores,
+                repositories,
+                "pgbackrest_second_method: nfs",
+                "pgbackrest_options: { archive_push_queue_max: 64MiB }")) {
+            stores.sh("chmod 0 nfs");
+            for (var i = 0; i < 6; i++) {
+                cluster.awaitArchived(1, cluster.commitAndSwitch());
+            }
+            Eventually.asserting(
+                    Herd.LIMIT, () -> assertThat(cluster.primary().log()).contains("dropped WAL file"));
+            stores.sh("chmod 700 nfs");
+            cluster.awaitArchived(2, cluster.commitAndSwitch());
+        }
+    }
+
+    @Test
+    void aFileThatAlwaysFailsDoesNotLiftTheLimitOfTheQueue() throws Exception {
+        try (var cluster = BackedUpHerd.of(stores, "pgbackrest_options: { archive_push_queue_max: 96MiB }")) {
+            cluster.commitAndSwitch();
+            cluster.awaitNoBacklog();
+            cluster.primary().execute("INSERT INTO t VALUES (1)");
+            var next = cluster.primary().query("SELECT pg_walfile_name(pg_current_wal_insert_lsn())");
+            stores.sh("cd %s/backup/archive/pg-herd/*-1/0*0 && echo other >%s-%s.lz4"
+                    .formatted(cluster.primary().home().directory(), next, "0".repeat(40)));
+            for (var i = 0; i < 5; i++) {
+                cluster.awaitArchived(1, cluster.commitAndSwitch());
+            }
+            cluster.commitAndSwitch();
+            cluster.commitAndSwitch();
+            Eventually.asserting(
+                    Herd.LIMIT.multipliedBy(3),
+                    () -> assertThat(cluster.primary().log()).contains("dropped WAL file '" + next));
+        }
+    }
+
+    @Test
+    void aFullDiskSuspendsOnlyTheRepositoryOnIt() throws Exception {
+        try (var cluster = BackedUpHerd.of(
+                stores, "pgbackrest_repo: { s3: { %s } }".formatted(stores.minio()), "pgbackrest_second_method: s3")) {
+            Files.createFile(cluster.files().full());
+            var segment = cluster.commitAndSwitch();
+            cluster.awaitArchived(2, segment);
+            cluster.awaitNoBacklog();
+            assertThat(cluster.backrest(1, "--recurse", "repo-ls")).doesNotContain(segment);
+        }
+    }
+
+    @Test
+    void theAsynchronousProcessEndsBeforeTheDataDirectoryIsUsedAgain() throws Exception {
+        try (var cluster = BackedUpHerd.of(stores, "pgbackrest_repo: { local: { %s } }".formatted(stores.minio()))) {
+            stores.signal("STOP");
+            signalArchiver(cluster, "STOP");
+            cluster.commitAndSwitch();
+            cluster.commitAndSwitch();
+            signalArchiver(cluster, "CONT");
+            Eventually.asserting(
+                    Herd.LIMIT,
+                    () -> assertThat(stores.sh("cat %s/lock/1/*.lock"
+                                    .formatted(cluster.files().directory())))
+                            .isNotEmpty());
+            Eventually.asserting(
+                    Herd.LIMIT, () -> assertThat(pushers(cluster)).anyMatch(title -> title.contains(":async")));
+            Herd.assertDone(cluster.primary().server().kill());
+            assertThat(pushers(cluster)).isNotEmpty();
+
+            Herd.assertDone(cluster.primary().server().startAlone());
+            Eventually.asserting(Herd.LOOK, () -> assertThat(pushers(cluster)).isEmpty());
+        }
+    }
+
+    private static List<String> pushers(BackedUpHerd cluster) {
+        return ProcessHandle.allProcesses()
+                .map(process -> ServerProcesses.title(process.pid()))
+                .filter(title -> title.contains(cluster.files().directory().toString()))
+                .toList();
+    }
+
+    private void signalArchiver(BackedUpHerd cluster, String signal) {
+        stores.sh("kill -s %s %s"
+                .formatted(
+                        signal,
+                        cluster.primary().query("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'")));
+    }
+}

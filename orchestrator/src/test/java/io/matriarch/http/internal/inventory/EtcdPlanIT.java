@@ -1,0 +1,88 @@
+package io.matriarch.http.internal.inventory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.dcs.internal.EtcdChanges;
+import io.matriarch.dcs.internal.EtcdSettings;
+import io.matriarch.dcs.internal.ServerEtcd;
+import io.matriarch.http.internal.route.Journal;
+import io.matriarch.inventory.InventoryParser;
+import io.matriarch.inventory.InventoryReading;
+import io.matriarch.lease.EtcdChoice;
+import io.matriarch.lease.internal.EtcdConnection;
+import io.matriarch.protocol.agent.EtcdAccess;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.runtime.Pause;
+import io.matriarch.runtime.RandomIds;
+import io.matriarch.runtime.Ticker;
+import io.matriarch.testing.FakeClusters;
+import io.matriarch.testing.MemorySecrets;
+import io.matriarch.testing.TestEtcd;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class EtcdPlanIT {
+
+    private static final ClusterName CLUSTER = new ClusterName("orders");
+    private static final ClusterSettings SETTINGS = ClusterSettings.defaults();
+    private static final String INVENTORY = """
+            all:
+              children:
+                orders:
+                  hosts: { 127.0.0.2: { pg_seq: 1, pg_role: primary } }
+                  vars: { pg_cluster: orders }
+            """;
+
+    private final MemorySecrets secrets = new MemorySecrets();
+
+    @Test
+    void aCancelDisarmsTheMoveAndNeedsTheOldEtcd() {
+        try (var etcd = TestEtcd.single()) {
+            var old = new EtcdConnection(etcd.endpoints(), EtcdAccess.OPEN);
+            var next = new EtcdConnection(List.of("http://127.0.0.3:2379"), EtcdAccess.OPEN);
+            var moving = configuredWith(next);
+            etcd.ctl("put", "/pg/orders/epoch", "1 orders-1");
+            etcd.ctl("put", "/pg/orders/move", "begun");
+            moving.store(CLUSTER, old);
+            moving.accept(CLUSTER, next);
+
+            assertThat(apply(configuredWith(old))).isInstanceOf(CommandAnswer.Accepted.class);
+            assertThat(moving.declared(CLUSTER, SETTINGS)).isEqualTo(old);
+            assertThat(etcd.ctl("get", "/pg/orders/move")).isBlank();
+
+            etcd.kill();
+            assertThat(apply(configuredWith(old))).as("without a move").isInstanceOf(CommandAnswer.Accepted.class);
+            moving.accept(CLUSTER, next);
+            assertThat(apply(configuredWith(old))).asString().contains("cannot cancel the move");
+            assertThat(moving.declared(CLUSTER, SETTINGS)).isEqualTo(next);
+        }
+    }
+
+    private EtcdSettings configuredWith(EtcdConnection etcd) {
+        return new EtcdSettings(() -> new EtcdChoice(etcd.endpoints(), etcd.access()), secrets);
+    }
+
+    private static CommandAnswer apply(EtcdSettings settings) {
+        var server = new ServerEtcd(settings.server().get(), settings.server(), Ticker.system());
+        var changes = new EtcdChanges(server, settings, new RandomIds(), Ticker.system(), Pause.real());
+        var read = (InventoryReading.Accepted) InventoryParser.parse("inventory.yml", INVENTORY, Map.of());
+        var state = ClusterState.unknown(CLUSTER).evolve(new ClusterRegistered(CLUSTER, SETTINGS, Instant.EPOCH));
+        var accepted = new CommandAnswer.Accepted(Optional.empty(), List.of(), 1, Optional.empty());
+        return new EtcdPlan(Optional.of(changes), changes.check(read.inventory(), List.of(state), false))
+                .orRefuse("inventory.yml")
+                .around(
+                        CLUSTER,
+                        new Journal(new FakeClusters(), Runnable::run),
+                        () -> CompletableFuture.completedStage(accepted))
+                .toCompletableFuture()
+                .join();
+    }
+}

@@ -1,0 +1,139 @@
+package io.matriarch.simulator.invariant.internal.failover;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.event.SwitchoverAbandoned;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.BecameWritable;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.history.Happening.JournalRead;
+import io.matriarch.simulator.history.Happening.KeyGone;
+import io.matriarch.simulator.invariant.Disks;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Decisions;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Who was chosen to lead has time to do so, whoever waits for it:
+ * <ul>
+ *   <li>nobody is given up that leads and can say so;
+ *   <li>nor does an orchestrator give anybody up that has just begun and can hardly have heard it, unless another leads or led a moment ago,
+ *       or has more WAL.
+ * </ul>
+ */
+public final class CandidatesHaveTime implements Checker {
+
+    /** So long it may take until who leads has said so. */
+    private static final long SAID_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** The shortest time that a candidate has. */
+    private static final long LEAST_NANOS = Duration.ofMillis(2_500).toNanos();
+
+    private static final long A_MOMENT_AGO_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final Scene scene;
+    private final Disks disks;
+    private final Verdicts verdicts;
+    private final Decisions decisions;
+
+    /** When the actor of each orchestrator last began, and nothing had been heard. */
+    private final Map<String, Long> begun = new HashMap<>();
+
+    private final Map<InstanceId, Long> writableSince = new HashMap<>();
+    private final Map<String, Long> ledUntil = new HashMap<>();
+
+    public CandidatesHaveTime(Scene scene, Disks disks, Verdicts verdicts) {
+        this.scene = scene;
+        this.disks = disks;
+        this.verdicts = verdicts;
+        this.decisions = new Decisions(scene);
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        switch (happening) {
+            case JournalRead(var orchestrator) -> begun.put(orchestrator, atNanos);
+            case BecameWritable became -> writableSince.put(became.instance(), atNanos);
+            case KeyGone(var holder, var _, var _) -> ledUntil.put(holder, atNanos);
+            case Happening.CeasedToBeWritable(var leader, var _) -> ledUntil.put(leader.value(), atNanos);
+            case EventPersisted persisted -> {
+                decisions.on(atNanos, persisted.event());
+                if (persisted.event() instanceof FailoverAbandoned
+                        || persisted.event() instanceof SwitchoverAbandoned) {
+                    scene.journal().ifPresent(state -> judge(atNanos, persisted.writer(), state));
+                }
+            }
+            default -> {}
+        }
+    }
+
+    private void judge(long atNanos, String writer, ClusterState state) {
+        var candidate = state.change().flatMap(CandidatesHaveTime::awaited);
+        if (candidate.isEmpty() || decisions.isUntimely(atNanos)) {
+            return;
+        }
+        if (leadsSince(state, candidate.get()) < decisions.lastNanos() - SAID_NANOS
+                && canSay(atNanos, candidate.get())) {
+            violated(
+                    atNanos,
+                    "the failover to %s was aborted although it is already the leader".formatted(candidate.get()));
+        } else if (hasJustBegun(writer) && !state.isQuorum() && isAlone(state, candidate.get())) {
+            violated(
+                    atNanos,
+                    "the failover to %s was aborted by %s, which had just started, although there was no competing candidate"
+                            .formatted(candidate.get(), writer));
+        }
+    }
+
+    /** Who is waited for: at a switchover nobody is before the old leader has stopped. */
+    private static Optional<InstanceId> awaited(LeadershipChange change) {
+        return switch (change) {
+            case LeadershipChange.Failover failover -> Optional.of(failover.to());
+            case LeadershipChange.Switchover switchover ->
+                switchover.stoppedAt().map(_ -> switchover.to());
+            case LeadershipChange.Bootstrap _, LeadershipChange.Revocation _ -> Optional.empty();
+        };
+    }
+
+    private long leadsSince(ClusterState state, InstanceId candidate) {
+        return scene.isHolder(candidate)
+                        && scene.keyEpoch().equals(state.epoch())
+                        && scene.writable().contains(candidate)
+                ? writableSince.getOrDefault(candidate, Long.MAX_VALUE)
+                : Long.MAX_VALUE;
+    }
+
+    /** Its agent may not see its server, or nobody may hear it: what a network loses several times in a row comes seconds later. */
+    private boolean canSay(long atNanos, InstanceId candidate) {
+        return scene.troubles().felt(atNanos, SAID_NANOS).stream()
+                .noneMatch(trouble -> trouble.hits(candidate) || trouble.fault() instanceof Fault.NetworkLossy);
+    }
+
+    private boolean hasJustBegun(String writer) {
+        return scene.hearsay().orchestratorsOf(writer).stream()
+                .allMatch(by -> decisions.lastNanos() - begun.getOrDefault(by, 0L) < LEAST_NANOS);
+    }
+
+    private boolean isAlone(ClusterState state, InstanceId candidate) {
+        return state.instances().keySet().stream()
+                .filter(id -> !id.equals(candidate))
+                .noneMatch(id -> scene.isHolder(id)
+                        || scene.writable().contains(id)
+                        || decisions.lastNanos() - ledUntil.getOrDefault(id.value(), -A_MOMENT_AGO_NANOS)
+                                < A_MOMENT_AGO_NANOS
+                        || !disks.end(candidate).isAtLeast(disks.end(id)));
+    }
+
+    private void violated(long atNanos, String what) {
+        verdicts.violated(Invariant.NO_FLAPPING, atNanos, what);
+    }
+}

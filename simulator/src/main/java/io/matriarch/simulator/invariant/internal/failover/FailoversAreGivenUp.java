@@ -1,0 +1,161 @@
+package io.matriarch.simulator.invariant.internal.failover;
+
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.event.FailoverCompleted;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.history.Happening.Heard;
+import io.matriarch.simulator.history.Happening.KeyGone;
+import io.matriarch.simulator.history.Happening.KeyTaken;
+import io.matriarch.simulator.history.Trouble;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Terms;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A failover whose candidate does not take the leader key is given up, while there are faults, too: outages of several faults are out
+ * of every other bound. Not asked while etcd, the orchestrators themselves, their journal or their clocks are disturbed. And so is one
+ * whose old leader is heard to accept writes again under its lease, and has not heard of it.
+ */
+public final class FailoversAreGivenUp implements Checker {
+
+    private static final long MARGIN_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** Whoever hears something goes by it by then. */
+    private static final long TAKEN_IN_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final Scene scene;
+    private final Verdicts verdicts;
+    private final long patienceNanos;
+    private @Nullable InstanceId candidate;
+    private long sinceNanos;
+    private @Nullable FailoverStarted underWay;
+
+    /** Since when its old leader has been heard to be back; {@link Scene#NEVER} when it has not. */
+    private long backSinceNanos = Scene.NEVER;
+
+    public FailoversAreGivenUp(Scene scene, Verdicts verdicts, Duration rto) {
+        this.scene = scene;
+        this.verdicts = verdicts;
+        var timings = Terms.of(rto);
+        this.patienceNanos = timings.promotion().plus(timings.lease().ttl()).toNanos() + MARGIN_NANOS;
+    }
+
+    @Override
+    public boolean hearsReports() {
+        return true;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (candidate != null && atNanos - sinceNanos > patienceNanos) {
+            judge(atNanos, candidate);
+        }
+        if (happening instanceof Heard(var _, var report)) {
+            listen(atNanos, report);
+        } else if (happening instanceof EventPersisted persisted) {
+            backSinceNanos = Scene.NEVER;
+            if (persisted.event() instanceof FailoverStarted started) {
+                candidate = scene.isHolder(started.to()) ? null : started.to();
+                sinceNanos = atNanos;
+                underWay = started;
+            } else if (persisted.event() instanceof FailoverAbandoned
+                    || persisted.event() instanceof LeaderPromoted
+                    || persisted.event() instanceof FailoverCompleted) {
+                candidate = null;
+                underWay = null;
+            }
+        } else if (happening instanceof KeyTaken(var holder, var _, var _)) {
+            candidate = candidate != null && candidate.value().equals(holder) ? null : candidate;
+            sinceNanos = atNanos;
+        } else if (happening instanceof KeyGone) {
+            sinceNanos = atNanos;
+        }
+    }
+
+    private void listen(long atNanos, AgentReport report) {
+        if (underWay == null || !isReplaced(underWay, report.instance())) {
+            return;
+        }
+        var isBack = report.servesWrites()
+                && report.ailment().isEmpty()
+                && report.accepted().isBefore(underWay.epoch())
+                && scene.isHolder(report.instance());
+        backSinceNanos = isBack ? Math.min(backSinceNanos, atNanos) : Scene.NEVER;
+        if (isBack
+                && atNanos - backSinceNanos > TAKEN_IN_NANOS
+                && scene.troubles().felt(atNanos, TAKEN_IN_NANOS).stream().noneMatch(FailoversAreGivenUp::disturbs)) {
+            verdicts.violated(
+                    Invariant.NO_OPERATION_STUCK,
+                    atNanos,
+                    "%s has reported that it accepts writes again, but the failover to %s was not aborted"
+                            .formatted(report.instance(), underWay.to()));
+            underWay = null;
+        }
+    }
+
+    /** Because of a suspicion, and not by an operator, nor by its standbys, who have pledged: those may. */
+    private boolean isReplaced(FailoverStarted started, InstanceId instance) {
+        return started.from().filter(instance::equals).isPresent()
+                && !started.to().equals(instance)
+                && started.revokedAt().isEmpty()
+                && started.restored().isEmpty()
+                && scene.journal().flatMap(ClusterState::suspicion).isPresent();
+    }
+
+    private void judge(long atNanos, InstanceId waitedFor) {
+        if (scene.troubles().felt(atNanos, patienceNanos).stream().noneMatch(FailoversAreGivenUp::disturbs)) {
+            verdicts.violated(
+                    Invariant.NO_OPERATION_STUCK,
+                    atNanos,
+                    "candidate %s has not acquired the leader key for %d s, but the failover was not aborted"
+                            .formatted(waitedFor, patienceNanos / 1_000_000_000));
+        }
+        candidate = null;
+    }
+
+    /** Whether nobody may notice, or be able to write it down, because of that. */
+    public static boolean disturbs(Trouble trouble) {
+        return switch (trouble.fault()) {
+            case Fault.OrchestratorCrashed _,
+                    Fault.OrchestratorCrashedAfterPersist _,
+                    Fault.TwoOrchestrators _,
+                    Fault.OrchestratorPaused _,
+                    Fault.Unattended _,
+                    Fault.SnapshotStale _,
+                    Fault.JournalDown _,
+                    Fault.JournalSlow _,
+                    Fault.JournalAmbiguous _,
+                    Fault.ClockStepped _,
+                    Fault.EtcdFrozen _,
+                    Fault.EtcdQuorumLost _,
+                    Fault.EtcdAmbiguous _,
+                    Fault.EtcdLeaderChanged _,
+                    Fault.EtcdWatchesLost _,
+                    Fault.LeaderKeyDeleted _,
+                    Fault.LeaderKeyOverwritten _,
+                    Fault.KeysDeleted _,
+                    Fault.NetworkLossy _,
+                    Fault.NetworkSlow _ -> true;
+            case Fault.OnNodes _,
+                    Fault.Switchover _,
+                    Fault.ForcedFailover _,
+                    Fault.Pause _,
+                    Fault.ParametersChanged _,
+                    Fault.DurabilityChanged _,
+                    Fault.ClusterPromoted _,
+                    Fault.Command _,
+                    Fault.OnUpstream _ -> false;
+        };
+    }
+}

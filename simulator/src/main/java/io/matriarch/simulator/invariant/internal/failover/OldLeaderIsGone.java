@@ -1,0 +1,259 @@
+package io.matriarch.simulator.invariant.internal.failover;
+
+import io.matriarch.node.NodeConnector.FenceOutcome;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.event.SwitchoverLeaderStopped;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.history.Bounds;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.BecameWritable;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.history.Happening.FenceBegun;
+import io.matriarch.simulator.history.Happening.FenceEnded;
+import io.matriarch.simulator.history.Happening.OrchestratorStarted;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Decisions;
+import io.matriarch.simulator.invariant.internal.scene.Hearsay;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Terms;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.WaysToHosts;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Nobody replaces a leader that may still live. That it did not live after all is luck, so the decision itself is judged, by what its
+ * event says and what the orchestrator had heard:
+ * <ul>
+ *   <li>none is made while the cluster is paused, unless an operator orders it or it confirms who holds the leader key;
+ *   <li>a leader out of reach is not replaced while it holds the leader key, nor while etcd does not say who does, unless an operator
+ *       orders it;
+ *   <li>nor, whoever orders it and unless it was fenced, while a standby says that it still receives WAL,
+ *   <li>nor, unless an operator orders it, while one has promised the leader to take no leader key, so that it may go on without etcd,
+ *   <li>or while its host can surely be reached, so that it could be fenced;
+ *   <li>nobody is killed over SSH who holds the leader key;
+ *   <li>who is said to have been fenced was, and has not accepted writes since;
+ *   <li>who is said to have stopped for its successor accepts no writes, and has promised to accept none: one that has merely crashed may
+ *       start again.
+ * </ul>
+ * Whose standbys have pledged is replaced whether it lives or not ({@link TheMostAdvancedOfThePledgedLeads}); what counts then is when
+ * they are asked to: not while the cluster is paused, nor, where the leader is out of reach, while one of them still receives WAL.
+ */
+public final class OldLeaderIsGone implements Checker {
+
+    /** So long nothing may have stood between an orchestrator and a host for it to be reached surely. */
+    private static final long REACHED_NANOS = Duration.ofSeconds(20).toNanos();
+
+    /** So long after somebody has taken the leader key orchestrators know, whatever became of their watch. */
+    private static final long HEARD_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** A word may be a little older when it is weighed than when it came. */
+    private static final long WEIGHING_NANOS = Duration.ofMillis(100).toNanos();
+
+    private final Scene scene;
+    private final Verdicts verdicts;
+    private final Decisions decisions;
+    private final Set<InstanceId> fenced = new TreeSet<>();
+    private long orchestratorSince;
+
+    public OldLeaderIsGone(Scene scene, Verdicts verdicts) {
+        this.scene = scene;
+        this.verdicts = verdicts;
+        this.decisions = new Decisions(scene);
+    }
+
+    /** What the event says of the old leader. */
+    private record Grounds(
+            boolean ordered, boolean unreachable, boolean fenced, boolean absent, Optional<String> holder) {
+
+        static Grounds of(List<Evidence> given) {
+            var evidence = given.stream().map(Evidence::fact).toList();
+            return new Grounds(
+                    evidence.stream().anyMatch(e -> e instanceof Evidence.OrderedByOperator),
+                    evidence.stream().anyMatch(e -> e instanceof Evidence.AgentUnreachable),
+                    evidence.stream().anyMatch(e -> e instanceof Evidence.FencedOverSsh),
+                    evidence.stream().anyMatch(e -> e instanceof Evidence.LeaderKeyAbsent),
+                    evidence.stream()
+                            .filter(e -> e instanceof Evidence.LeaderKeyHeld)
+                            .map(e -> ((Evidence.LeaderKeyHeld) e).holder())
+                            .findFirst());
+        }
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof FenceBegun(var orchestrator, var instance)
+                && scene.isHolder(instance)
+                && atNanos - scene.keyChangedNanos() > HEARD_NANOS) {
+            violated(
+                    atNanos,
+                    "%s starts fencing %s over SSH although it holds the leader key".formatted(orchestrator, instance));
+        }
+        if (happening instanceof FenceEnded(var _, var instance, FenceOutcome.Fenced _)) {
+            fenced.add(instance);
+        } else if (happening instanceof BecameWritable became) {
+            fenced.remove(became.instance());
+        } else if (happening instanceof OrchestratorStarted) {
+            orchestratorSince = atNanos;
+        } else if (happening instanceof EventPersisted persisted) {
+            decisions.on(atNanos, persisted.event());
+            if (persisted.event() instanceof RevocationStarted started) {
+                judge(atNanos, persisted.writer(), started);
+            } else if (persisted.event() instanceof SwitchoverLeaderStopped stopped) {
+                judge(atNanos, stopped);
+            } else if (persisted.event() instanceof FailoverStarted started
+                    && !TheMostAdvancedOfThePledgedLeads.judges(started)) {
+                started.from()
+                        .filter(from -> !from.equals(started.to()))
+                        .ifPresent(from -> judge(atNanos, persisted.writer(), from, started));
+            }
+        }
+    }
+
+    private void judge(long atNanos, SwitchoverLeaderStopped stopped) {
+        var epoch = scene.journal().map(ClusterState::epoch).orElse(Epoch.NONE);
+        if (scene.pledgedBy(stopped.from()).isBefore(epoch) || scene.writable().contains(stopped.from())) {
+            violated(
+                    atNanos,
+                    "%s is recorded as stopped for a switchover, but may accept writes again"
+                            .formatted(stopped.from()));
+        }
+    }
+
+    private void judge(long atNanos, String writer, RevocationStarted started) {
+        var grounds = Grounds.of(started.evidence());
+        judgePause(atNanos, started.from(), grounds);
+        if (grounds.unreachable() && !grounds.ordered() && !decisions.isUntimely(atNanos)) {
+            whoSays(writer, started.from(), this::isServed)
+                    .ifPresent(standby -> violated(
+                            atNanos,
+                            "the synchronous standbys of %s are detached although %s still receives WAL"
+                                    .formatted(started.from(), standby)));
+        }
+    }
+
+    private void judge(long atNanos, String writer, InstanceId from, FailoverStarted started) {
+        var grounds = Grounds.of(started.evidence());
+        if (grounds.fenced() && !fenced.contains(from)) {
+            violated(atNanos, "%s is replaced on the evidence that it was fenced, but it was not".formatted(from));
+        }
+        if (grounds.holder().filter(started.to().value()::equals).isEmpty()) {
+            judgePause(atNanos, from, grounds);
+        }
+        if (!grounds.unreachable() || grounds.fenced() || decisions.isUntimely(atNanos)) {
+            return;
+        }
+        if (!grounds.ordered() && grounds.holder().filter(from.value()::equals).isPresent()) {
+            violated(atNanos, "%s is replaced although it holds the leader key".formatted(from));
+        }
+        if (!grounds.ordered() && !grounds.absent() && grounds.holder().isEmpty()) {
+            violated(atNanos, "%s is replaced although the holder of the leader key is unknown".formatted(from));
+        }
+        // A standby leader accepts no writes, which StandbyClustersFollow checks, so it needs no fencing.
+        if (grounds.absent() && scene.outside().isEmpty()) {
+            whoSays(writer, from, this::isServed)
+                    .ifPresent(standby -> violated(
+                            atNanos,
+                            "%s is replaced without fencing although %s still receives WAL".formatted(from, standby)));
+            if (!grounds.ordered()) {
+                whoSays(writer, from, this::isBound)
+                        .ifPresent(standby -> violated(
+                                atNanos,
+                                "%s is replaced although the failsafe acknowledgement of %s is still valid"
+                                        .formatted(from, standby)));
+            }
+            if (isSurelyReached(from, atNanos)) {
+                violated(atNanos, "%s is replaced without fencing although its host was reachable".formatted(from));
+            }
+        }
+    }
+
+    /** Parameters that were declared go round all the same. Agents are bound only by a pause in etcd ({@link io.matriarch.simulator.invariant.internal.journal.DecisionsReachTheJournal}). */
+    private void judgePause(long atNanos, InstanceId from, Grounds grounds) {
+        if (!grounds.ordered()
+                && !scene.forks().isByAgent()
+                && scene.journal()
+                        .filter(state -> state.paused() && state.rollout().isEmpty())
+                        .isPresent()) {
+            violated(atNanos, "%s is replaced while the cluster is paused".formatted(from));
+        }
+    }
+
+    /** What a standby has said last of a leader. */
+    @FunctionalInterface
+    private interface Testimony {
+        boolean speaksFor(InstanceId leader, InstanceId standby, Hearsay.Word word);
+    }
+
+    /** A standby that had just said so, however much was counted of what came while the journal wrote. */
+    private Optional<InstanceId> whoSays(String writer, InstanceId leader, Testimony testimony) {
+        var witness = Optional.<InstanceId>empty();
+        for (var orchestrator : scene.hearsay().orchestratorsOf(writer)) {
+            for (var until : scene.hearsay().moments(orchestrator, decisions.certainNanos(), decisions.lastNanos())) {
+                witness = scene.hearsay().known(orchestrator, until).entrySet().stream()
+                        .filter(entry -> !entry.getKey().equals(leader))
+                        .filter(entry -> testimony.speaksFor(leader, entry.getKey(), entry.getValue()))
+                        .map(Map.Entry::getKey)
+                        .findFirst();
+                if (witness.isEmpty()) {
+                    return witness;
+                }
+            }
+        }
+        return witness;
+    }
+
+    /** Whether it has promised the leader to take no leader key, and keeps to that still. */
+    private boolean isBound(InstanceId leader, InstanceId standby, Hearsay.Word word) {
+        return decisions.isSurelyThere(standby, word, decisions.lastNanos())
+                && word.report()
+                        .appeal()
+                        .filter(appeal -> appeal.leader().equals(leader) && !appeal.withdrawn())
+                        .isPresent();
+    }
+
+    private boolean isServed(InstanceId leader, InstanceId standby, Hearsay.Word word) {
+        var address = scene.journal()
+                .flatMap(state -> state.instance(leader))
+                .map(instance -> instance.spec().address());
+        var now = decisions.lastNanos();
+        var silence = silence();
+        return now - word.atNanos() < silence.toNanos() - WEIGHING_NANOS
+                && decisions.isSurelyThere(standby, word, now)
+                && word.report()
+                        .postgres()
+                        .upstream()
+                        .filter(upstream ->
+                                upstream.streaming() && upstream.address().equals(address))
+                        .flatMap(upstream -> upstream.silence())
+                        .filter(since -> since.compareTo(silence) < 0)
+                        .isPresent();
+    }
+
+    /** After how long without a message a standby counts as cut off. */
+    private Duration silence() {
+        return scene.journal()
+                .map(state -> Terms.of(Bounds.of(state.settings())).standbySilence())
+                .orElse(Duration.ZERO);
+    }
+
+    private boolean isSurelyReached(InstanceId leader, long atNanos) {
+        return atNanos - orchestratorSince > REACHED_NANOS
+                && scene.troubles().all().stream()
+                        .filter(trouble -> trouble.isFelt(atNanos, REACHED_NANOS))
+                        .allMatch(trouble -> WaysToHosts.leavesAWayTo(leader, trouble));
+    }
+
+    private void violated(long atNanos, String what) {
+        verdicts.violated(Invariant.NO_FAILOVER_WITHOUT_A_FAULT, atNanos, what);
+    }
+}

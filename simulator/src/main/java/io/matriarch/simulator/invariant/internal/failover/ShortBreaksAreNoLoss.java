@@ -1,0 +1,183 @@
+package io.matriarch.simulator.invariant.internal.failover;
+
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceJoined;
+import io.matriarch.protocol.event.InstanceLost;
+import io.matriarch.protocol.event.StandbySetChosen;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Decisions;
+import io.matriarch.simulator.invariant.internal.scene.Declared;
+import io.matriarch.simulator.invariant.internal.scene.DeclaredZones;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * A standby that does not stream for a moment is not lost: in quorum mode it would not be counted just when it is needed. So none is called
+ * lost, and none is counted no more, that has said a moment before that it streams from the leader, which has confirmed it; and nobody at all
+ * before there was time to come to a new leader. When all are gone, writes go on waiting for them, unless {@code pg_sync_strict} is false. Nor has one joined that the leader has not confirmed: who only says so himself may lack anything.
+ */
+public final class ShortBreaksAreNoLoss implements Checker {
+
+    private static final long MOMENT_NANOS = Duration.ofMillis(1_200).toNanos();
+
+    /** An agent that has spoken within it was in touch, if it had been. */
+    private static final long IN_TOUCH_NANOS = Duration.ofMillis(700).toNanos();
+
+    /** What comes in while somebody decides is thought of next. */
+    private static final long TAKEN_IN_NANOS = Duration.ofMillis(5).toNanos();
+
+    private final Scene scene;
+    private final Verdicts verdicts;
+    private final Decisions decisions;
+
+    public ShortBreaksAreNoLoss(Scene scene, Verdicts verdicts) {
+        this.scene = scene;
+        this.verdicts = verdicts;
+        this.decisions = new Decisions(scene);
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof EventPersisted persisted) {
+            decisions.on(atNanos, persisted.event());
+            onEvent(atNanos, persisted.writer(), persisted.event());
+        }
+    }
+
+    private void onEvent(long atNanos, String writer, ClusterEvent event) {
+        var state = scene.journal();
+        if (state.isEmpty() || decisions.isUntimely(atNanos)) {
+            return;
+        }
+        if (event instanceof InstanceLost lost) {
+            judge(atNanos, writer, state.get(), lost.instance(), "is recorded as unavailable");
+        } else if (event instanceof InstanceJoined joined) {
+            state.get().leader().ifPresent(leader -> judge(atNanos, writer, state.get(), leader, joined.instance()));
+        } else if (event instanceof StandbySetChosen chosen && !scene.isOffline()) {
+            if (chosen.standbys().isEmpty() && !Declared.toGoOnAlone(state.get().settings())) {
+                verdicts.violated(
+                        Invariant.LOSS_WITHIN_RPO,
+                        atNanos,
+                        "the journal records an empty synchronous standby set although pg_rpo is 0");
+            }
+            for (var gone : missing(state.get().standbys(), chosen.standbys())) {
+                if (mayBeCounted(state.get(), gone)
+                        && !Declared.isOutranked(
+                                state.get(), gone, chosen.standbys().standbys())
+                        && !yieldsToAnotherZone(state.get(), gone, chosen.standbys())) {
+                    judge(atNanos, writer, state.get(), gone, "is removed from the synchronous standby set");
+                }
+            }
+        }
+    }
+
+    private void judge(long atNanos, String writer, ClusterState state, Leadership leader, InstanceId joined) {
+        if (scene.hearsay().orchestratorsOf(writer).stream()
+                .map(by -> scene.hearsay()
+                                .whenSaid(by, leader.instance(), report -> true)
+                                .isEmpty()
+                        || !scene.hearsay()
+                                .whenSaid(by, leader.instance(), report -> lists(report, state, leader, joined))
+                                .isEmpty())
+                .noneMatch(confirmed -> confirmed)) {
+            violated(
+                    atNanos,
+                    "%s is recorded as joined, but %s never reported it as streaming"
+                            .formatted(joined, leader.instance()));
+        }
+    }
+
+    /** One in the primary's zone is counted only until those of another zone are. */
+    private static boolean yieldsToAnotherZone(ClusterState state, InstanceId gone, StandbySet next) {
+        var primary = state.leader().orElseThrow().instance();
+        return DeclaredZones.isTooNear(state, primary, gone)
+                && next.standbys().stream().noneMatch(id -> DeclaredZones.isTooNear(state, primary, id));
+    }
+
+    /** Who never leads is counted only until others are there. */
+    private static boolean mayBeCounted(ClusterState state, InstanceId instance) {
+        return state.instance(instance)
+                .filter(known -> known.task().isEmpty() && Declared.toLead(known.spec()))
+                .isPresent();
+    }
+
+    private static SortedSet<InstanceId> missing(StandbySet before, StandbySet after) {
+        var gone = new TreeSet<>(before.standbys());
+        gone.removeAll(after.standbys());
+        return gone;
+    }
+
+    private void judge(long atNanos, String writer, ClusterState state, InstanceId standby, String what) {
+        var decided = decisions.lastNanos();
+        var leader = state.leader();
+        // After a fork, the journal's leader is not the one that this decider went by.
+        if (leader.isEmpty() || scene.forks().hasForked()) {
+            return;
+        }
+        if (decided - Decisions.nanos(leader.get().since()) < MOMENT_NANOS) {
+            violated(
+                    atNanos,
+                    "%s %s although %s has only just become leader"
+                            .formatted(standby, what, leader.get().instance()));
+        } else if (scene.hearsay().orchestratorsOf(writer).stream()
+                .allMatch(by -> hasJustStreamed(by, state, leader.get(), standby, decided))) {
+            violated(
+                    atNanos,
+                    "%s %s although it was streaming less than %d ms earlier"
+                            .formatted(standby, what, MOMENT_NANOS / 1_000_000));
+        }
+    }
+
+    private boolean hasJustStreamed(
+            String orchestrator, ClusterState state, Leadership leader, InstanceId standby, long decided) {
+        return scene.hearsay().whenSaid(orchestrator, standby, report -> streams(report, leader)).stream()
+                .filter(at -> decided - at >= TAKEN_IN_NANOS && decided - at < MOMENT_NANOS)
+                .anyMatch(at -> isConfirmed(orchestrator, state, leader, standby, at));
+    }
+
+    /** Whether the leader was in touch, and its last word then was that the standby streams. */
+    private boolean isConfirmed(
+            String orchestrator, ClusterState state, Leadership leader, InstanceId standby, long atNanos) {
+        return scene.hearsay()
+                .lastSaid(orchestrator, leader.instance(), atNanos)
+                .filter(word -> atNanos - word.atNanos() < IN_TOUCH_NANOS)
+                .filter(word -> lists(word.report(), state, leader, standby))
+                .isPresent();
+    }
+
+    /** One that has a connection and nothing of the leader's timeline yet has not streamed. */
+    private static boolean streams(AgentReport report, Leadership leader) {
+        return report.postgres().timeline().filter(leader.timeline()::equals).isPresent()
+                && report.postgres()
+                        .upstream()
+                        .filter(upstream -> upstream.streaming())
+                        .isPresent();
+    }
+
+    /** Whether the leader has it stream; in quorum mode only who has come in its epoch counts. */
+    private boolean lists(AgentReport report, ClusterState state, Leadership leader, InstanceId standby) {
+        var counted = StandbyName.of(standby, Optional.of(leader.epoch()));
+        return scene.isServing(report)
+                && report.postgres().standbys().stream()
+                        .filter(link -> link.state().equals("streaming"))
+                        .map(link -> link.applicationName())
+                        .anyMatch(name -> state.isQuorum() ? name.equals(counted) : StandbyName.isOf(standby, name));
+    }
+
+    private void violated(long atNanos, String what) {
+        verdicts.violated(Invariant.NO_FLAPPING, atNanos, what);
+    }
+}

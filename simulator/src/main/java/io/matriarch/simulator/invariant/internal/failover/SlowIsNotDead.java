@@ -1,0 +1,85 @@
+package io.matriarch.simulator.invariant.internal.failover;
+
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.sla.Disruptions;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * In a trial with stalls of up to five seconds and no failure, the primary stays the primary and no process is killed. Each such
+ * failover is needless: it aborts open transactions and moves the same load to a colder server.
+ */
+public final class SlowIsNotDead implements Checker {
+
+    private final Scene scene;
+    private final Verdicts verdicts;
+    private boolean enabled;
+    private @Nullable InstanceId primary;
+    private int leaderChanges;
+    private int killedProcesses;
+    private int journalEvents;
+
+    public SlowIsNotDead(Scene scene, Verdicts verdicts) {
+        this.scene = scene;
+        this.verdicts = verdicts;
+    }
+
+    /** The trial has no failure. */
+    public void enable() {
+        enabled = true;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (!enabled) {
+            return;
+        }
+        if (happening instanceof Happening.BecameWritable became) {
+            onWritable(atNanos, became.instance());
+        } else if (scene.isBuilt()) {
+            count(atNanos, happening);
+        }
+    }
+
+    private void onWritable(long atNanos, InstanceId instance) {
+        if (scene.isBuilt() && primary != null && !primary.equals(instance)) {
+            leaderChanges++;
+            violated(atNanos, "%s replaced %s as primary".formatted(instance, primary));
+        }
+        primary = instance;
+    }
+
+    private void count(long atNanos, Happening happening) {
+        if (happening instanceof Happening.EventPersisted) {
+            journalEvents++;
+        } else if (happening instanceof Happening.ServerEnded(var instance, var why)) {
+            killed(atNanos, "PostgreSQL of %s was terminated (%s)".formatted(instance, why));
+        } else if (happening instanceof Happening.AgentEnded(var instance, var why)) {
+            killed(atNanos, "the agent of %s was terminated (%s)".formatted(instance, why));
+        } else if (happening instanceof Happening.DeadmanKilled(var instance)) {
+            killed(atNanos, "the watchdog process of %s was killed".formatted(instance));
+        }
+    }
+
+    private void killed(long atNanos, String what) {
+        killedProcesses++;
+        violated(atNanos, what);
+    }
+
+    private void violated(long atNanos, String what) {
+        verdicts.violated(
+                Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
+                atNanos,
+                "needless failover: %s, and no stall exceeded 5 s".formatted(what));
+    }
+
+    /** Empty unless it was enabled. */
+    public Optional<Disruptions> disruptions() {
+        return enabled ? Optional.of(new Disruptions(leaderChanges, killedProcesses, journalEvents)) : Optional.empty();
+    }
+}

@@ -1,0 +1,470 @@
+package io.matriarch.simulator.invariant.internal.failover;
+
+import io.matriarch.node.NodeConnector.FenceOutcome;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.cluster.Suspicion;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.event.FailoverCompleted;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
+import io.matriarch.protocol.event.LeaderRecovered;
+import io.matriarch.protocol.event.LeaderRestartOrdered;
+import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.SwitchoverCompleted;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.WalDamage;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.history.Happening.FenceEnded;
+import io.matriarch.simulator.history.Happening.KeyTaken;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Decisions;
+import io.matriarch.simulator.invariant.internal.scene.Declared;
+import io.matriarch.simulator.invariant.internal.scene.Hearsay;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Who is promoted is the best eligible candidate known at the decision, recomputed from the reports that the deciding orchestrator
+ * had heard by then:
+ * <ul>
+ *   <li>the chosen one was in reach, a running standby of the leader's history, a member that may lead and that nothing was being done to,
+ *       and lacked no more than {@code pg_rpo} of the most WAL that anybody was known to have, unless an operator forced it, or what a standby
+ *       cluster lacks comes again from outside;
+ *   <li>nobody else who was all that, was surely in touch, had room on its disk and had not been tried in vain had more WAL, nor, with the same, a higher {@code failover_priority};
+ *   <li>when the leader's agent had said where its WAL ends, the first choice has all of it;
+ *   <li>who was chosen is marked so in the event, and what it says of the candidates is what they had said of themselves; none of them is
+ *       said to lack less than was known;
+ *   <li>who is declared offline, or tagged {@code nofailover}, never takes the leader key, whoever wants it;
+ *   <li>a leader whose server has ended is restarted where it is only if nobody could have led at once with all of its WAL.
+ * </ul>
+ * Two choices lose nothing and are always right: the old leader itself, and whoever has taken the leader key meanwhile. A report
+ * that came while the actor was busy with the journal may or may not have been counted, so a choice is wrong only when it is wrong
+ * however many of those were. When a decision was made is told by the orchestrator's clock: once that was set, nothing is judged.
+ */
+public final class TheBestIsPromoted implements Checker {
+
+    private static final long SWITCHOVER_MAY_LACK = 16L << 20;
+
+    private static final Lsn NOWHERE = new Lsn(Long.MAX_VALUE);
+
+    private final Scene scene;
+    private final Verdicts verdicts;
+    private final Map<InstanceId, Epoch> keys = new HashMap<>();
+
+    /** When PostgreSQL was last killed over SSH. */
+    private final Map<InstanceId, Long> fencedNanos = new HashMap<>();
+
+    private final Decisions decisions;
+
+    /** Whether nobody asked for the last switchover. */
+    private boolean ofOwnAccord;
+
+    /** Who was to lead since the leader was suspected and did not, the last one last. */
+    private final List<InstanceId> tried = new ArrayList<>();
+
+    public TheBestIsPromoted(Scene scene, Verdicts verdicts) {
+        this.scene = scene;
+        this.verdicts = verdicts;
+        this.decisions = new Decisions(scene);
+    }
+
+    /**
+     * A choice, as its event tells it.
+     *
+     * @param planned whether it is of a switchover: then nobody counts who has said that etcd does not hear it
+     * @param notBeforeNanos what the chosen one had said before that is too old to count
+     */
+    private record Choice(
+            InstanceId chosen,
+            List<CandidateVerdict> candidates,
+            long mayLackBytes,
+            boolean ordered,
+            boolean planned,
+            Optional<Lsn> mustHave,
+            long notBeforeNanos) {}
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof KeyTaken(var holder, var epoch, var _)) {
+            var leader = InstanceId.parse(holder);
+            keys.put(leader, epoch);
+            scene.journal()
+                    .flatMap(state -> state.instance(leader))
+                    .filter(instance -> !Declared.toLead(instance.spec()))
+                    .ifPresent(instance -> verdicts.violated(
+                            Invariant.THE_BEST_IS_PROMOTED,
+                            atNanos,
+                            leader + " is the leader although its declaration excludes promotion: " + instance.spec()));
+        } else if (happening instanceof FenceEnded(var _, var instance, FenceOutcome.Fenced _)) {
+            fencedNanos.put(instance, atNanos);
+        } else if (happening instanceof EventPersisted persisted) {
+            onEvent(atNanos, persisted.writer(), persisted.event());
+        }
+    }
+
+    private void onEvent(long atNanos, String writer, ClusterEvent event) {
+        decisions.on(atNanos, event);
+        var leader = scene.journal().flatMap(ClusterState::leader);
+        if (leader.isEmpty()) {
+            return;
+        }
+        if (event instanceof FailoverStarted started && !isSafeAnyway(started, leader.get())) {
+            judge(atNanos, writer, leader.get(), choice(started, leader.get()));
+        } else if (event
+                instanceof SwitchoverStarted(var _, var _, var _, var to, var candidates, var reason, var _, var _)) {
+            ofOwnAccord = reason.isPresent();
+            judge(
+                    atNanos,
+                    writer,
+                    leader.get(),
+                    new Choice(to, candidates, SWITCHOVER_MAY_LACK, true, true, Optional.empty(), 0));
+        }
+        // After a fork the agents do not know of the members that have joined in the journal.
+        var knowsJournal = !scene.forks().hasForked() || !scene.forks().isByAgent();
+        if (event instanceof LeaderRestartOrdered restart && knowsJournal && !decisions.isUntimely(atNanos)) {
+            judge(atNanos, writer, leader.get(), restart);
+        }
+        remember(event);
+    }
+
+    /** In quorum mode who may lead depends on more than its WAL; and nobody could take the key while etcd does not answer. */
+    private void judge(long atNanos, String writer, Leadership leader, LeaderRestartOrdered restart) {
+        var state = scene.journal().orElseThrow();
+        if (state.isQuorum() || restart.evidence().stream().anyMatch(Evidence.LeaderKeyUnknown.class::isInstance)) {
+            return;
+        }
+        var end = endOfWal(restart.evidence());
+        for (var orchestrator : scene.hearsay().orchestratorsOf(writer)) {
+            for (var moment : scene.hearsay().moments(orchestrator, decisions.certainNanos(), decisions.lastNanos())) {
+                var words = scene.hearsay().known(orchestrator, moment);
+                var election = election(
+                        orchestrator,
+                        moment,
+                        leader,
+                        leader.instance(),
+                        0,
+                        end,
+                        forkOf(leader),
+                        id -> couldSurelyLead(id, words, moment.atNanos(), false));
+                if (election.heir().isEmpty()) {
+                    return;
+                }
+            }
+        }
+        verdicts.violated(
+                Invariant.THE_BEST_IS_PROMOTED,
+                atNanos,
+                "%s is restarted in place although %s knew that a standby had all of its WAL"
+                        .formatted(leader.instance(), writer));
+    }
+
+    private static Optional<Lsn> endOfWal(List<Evidence> evidence) {
+        return evidence.stream()
+                .filter(fact -> fact instanceof Evidence.PostgresStopped)
+                .flatMap(fact -> ((Evidence.PostgresStopped) fact).endOfWal().stream())
+                .findFirst();
+    }
+
+    private Election election(
+            String orchestrator,
+            Hearsay.Moment moment,
+            Leadership leader,
+            InstanceId chosen,
+            long mayLackBytes,
+            Optional<Lsn> mustHave,
+            Lsn fork,
+            Predicate<InstanceId> surelyThere) {
+        SortedMap<InstanceId, PostgresReport> known = new TreeMap<>();
+        scene.hearsay()
+                .known(orchestrator, moment)
+                .forEach((id, word) -> known.put(id, word.report().postgres()));
+        // A primary with damaged WAL cannot be restarted instead, so only pg_rpo bounds what its successor lacks.
+        var isDamaged = Optional.ofNullable(
+                        scene.hearsay().known(orchestrator, moment).get(leader.instance()))
+                .flatMap(word -> word.report().storage())
+                .flatMap(StorageReport::damage)
+                .isPresent();
+        return new Election(
+                scene.journal().orElseThrow(),
+                leader,
+                timelineOf(leader, orchestrator),
+                fork,
+                chosen,
+                mayLackBytes,
+                known,
+                scene.hearsay().lastEnd(orchestrator, leader.instance(), moment),
+                mustHave.filter(_ -> !isDamaged || chosen.equals(leader.instance())),
+                tried(),
+                surelyThere);
+    }
+
+    /** After a fork an orchestrator goes by the order of its journal, and the agents by their own decisions. */
+    private List<InstanceId> tried() {
+        return scene.forks()
+                .recorded()
+                .filter(_ -> !scene.forks().isByAgent())
+                .map(recorded ->
+                        recorded.suspicion().map(Suspicion::triedInVain).orElse(List.of()))
+                .orElse(tried);
+    }
+
+    /** As the journal tells it, and not as production code reads it. */
+    private void remember(ClusterEvent event) {
+        if (scene.forks().hasForked() && !scene.forks().isByAgent()) {
+            return;
+        }
+        if (event instanceof FailoverAbandoned abandoned) {
+            if (scene.journal()
+                    .filter(state -> state.change().isPresent())
+                    .flatMap(ClusterState::suspicion)
+                    .isPresent()) {
+                tried.remove(abandoned.candidate());
+                tried.add(abandoned.candidate());
+            }
+        } else if (event instanceof LeaderSuspected
+                || event instanceof LeaderRecovered
+                || event instanceof LeaderPromoted
+                || event instanceof FailoverCompleted
+                || event instanceof SwitchoverCompleted) {
+            tried.clear();
+        }
+    }
+
+    private boolean isSafeAnyway(FailoverStarted started, Leadership leader) {
+        var confirmed = started.candidates().size() == 1
+                && leader.epoch().isBefore(keys.getOrDefault(started.to(), Epoch.NONE));
+        return started.to().equals(leader.instance()) || confirmed || TheMostAdvancedOfThePledgedLeads.judges(started);
+    }
+
+    private Choice choice(FailoverStarted started, Leadership leader) {
+        var ordered = false;
+        var forced = false;
+        var end = endOfWal(started.evidence());
+        for (var evidence : started.evidence()) {
+            if (evidence instanceof Evidence.OrderedByOperator order) {
+                ordered = true;
+                forced = order.forced();
+            }
+        }
+        var state = scene.journal().orElseThrow();
+        var restarted = state.suspicion().filter(Suspicion::restartOrdered).isPresent();
+        var triedBefore = restarted || (!tried().isEmpty() && tried().getLast().equals(leader.instance()));
+        return new Choice(
+                started.to(),
+                started.candidates(),
+                forced || scene.outside().isPresent()
+                        ? Long.MAX_VALUE
+                        : state.settings().rpoBytes(),
+                ordered,
+                false,
+                ordered || triedBefore ? Optional.empty() : end,
+                ordered || !isOutOfReach(started.evidence())
+                        ? 0
+                        : Math.max(
+                                scene.keyGoneNanos(decisions.lastNanos()),
+                                fencedNanos.getOrDefault(leader.instance(), 0L)));
+    }
+
+    /** Then only the end of its lease has ended its writes, or who killed it: what a standby had before that need not be all. */
+    private static boolean isOutOfReach(List<Evidence> evidence) {
+        return evidence.stream().anyMatch(e -> e instanceof Evidence.AgentUnreachable)
+                && evidence.stream().anyMatch(e -> e instanceof Evidence.LeaderKeyAbsent);
+    }
+
+    private void judge(long atNanos, String writer, Leadership leader, Choice choice) {
+        if (decisions.isUntimely(atNanos)) {
+            verdicts.excused(Invariant.THE_BEST_IS_PROMOTED, "the orchestrator's clock was set");
+            return;
+        }
+        var decided = decisions.lastNanos();
+        var complaint = Optional.of("no orchestrator was running");
+        for (var orchestrator : scene.hearsay().orchestratorsOf(writer)) {
+            var moments = scene.hearsay().moments(orchestrator, decisions.certainNanos(), decided);
+            complaint = moments.stream()
+                            .anyMatch(moment -> complaint(orchestrator, moment, leader, choice)
+                                    .isEmpty())
+                    ? misquote(orchestrator, decided, choice)
+                    : complaint(orchestrator, moments.getLast(), leader, choice);
+            if (complaint.isEmpty()) {
+                return;
+            }
+        }
+        verdicts.violated(
+                Invariant.THE_BEST_IS_PROMOTED,
+                atNanos,
+                complaint.orElseThrow() + ", according to the reports that " + writer + " had received");
+    }
+
+    private Optional<String> complaint(String orchestrator, Hearsay.Moment moment, Leadership leader, Choice choice) {
+        var wanted = choice.ordered() ? wanted() : Optional.<InstanceId>empty();
+        if (wanted.isPresent() && !wanted.get().equals(choice.chosen())) {
+            return Optional.of("%s was chosen, but the operator requested %s".formatted(choice.chosen(), wanted.get()));
+        }
+        if (decisions.isSurelyOutOfReach(choice.chosen(), decisions.lastNanos())) {
+            return Optional.of("%s was chosen although it has long been unreachable".formatted(choice.chosen()));
+        }
+        var words = scene.hearsay().known(orchestrator, moment);
+        var last = words.get(choice.chosen());
+        if (last != null && last.atNanos() < choice.notBeforeNanos()) {
+            return Optional.of("%s was chosen on a report sent %d ms before the old primary stopped accepting writes"
+                    .formatted(choice.chosen(), (choice.notBeforeNanos() - last.atNanos()) / 1_000_000));
+        }
+        if (choice.planned() && last != null && last.report().couldNotLead()) {
+            return Optional.of(
+                    "%s was chosen although it had reported that it cannot reach etcd".formatted(choice.chosen()));
+        }
+        var election = election(
+                orchestrator,
+                moment,
+                leader,
+                choice.chosen(),
+                choice.mayLackBytes(),
+                choice.mustHave(),
+                choice.planned() ? Lsn.ZERO : forkOf(leader),
+                id -> wanted.isEmpty() && couldSurelyLead(id, words, moment.atNanos(), choice.planned()));
+        return election.complaint()
+                .or(() -> choice.planned() || !knowsWhereItBegan(leader, orchestrator)
+                        ? Optional.empty()
+                        : election.understated(
+                                choice.candidates(),
+                                id -> Optional.ofNullable(words.get(id))
+                                        .flatMap(word -> word.report().storage())
+                                        .flatMap(StorageReport::damage)
+                                        .flatMap(WalDamage::readable)));
+    }
+
+    /**
+     * Whether the journal tells where the leader parted from the others. One that was promoted by hand did before it had all that it is taken to
+     * have begun with; and of one whose promotion nobody heard of the journal names the timeline before.
+     */
+    private boolean knowsWhereItBegan(Leadership leader, String orchestrator) {
+        return timelineOf(leader, orchestrator).equals(leader.timeline())
+                && scene.troubles().all().stream()
+                        .noneMatch(trouble ->
+                                trouble.fault() instanceof Fault.PromotedByHand && trouble.hits(leader.instance()));
+    }
+
+    /** The timeline that it really wrote, once that could be heard, whatever was made of it in the journal. */
+    private Timeline timelineOf(Leadership leader, String orchestrator) {
+        var writing = scene.lineage().writing(leader.instance());
+        return writing != null && hasSaidToBeOn(writing.timeline(), leader.instance(), orchestrator)
+                ? writing.timeline()
+                : leader.timeline();
+    }
+
+    /** Where the leader's own timeline begins. One that was lost before it wrote any has nothing that the others lack. */
+    private Lsn forkOf(Leadership leader) {
+        var writing = scene.lineage().writing(leader.instance());
+        return writing == null ? NOWHERE : writing.forkedAt();
+    }
+
+    private boolean hasSaidToBeOn(Timeline timeline, InstanceId instance, String orchestrator) {
+        return scene.hearsay()
+                .hasSaid(
+                        orchestrator,
+                        instance,
+                        report -> report.postgres()
+                                .timeline()
+                                .filter(timeline::equals)
+                                .isPresent(),
+                        0,
+                        decisions.lastNanos());
+    }
+
+    /** Whom the last order to change the leader named. */
+    private Optional<InstanceId> wanted() {
+        for (var order : scene.troubles().orders().reversed()) {
+            if (order.command() instanceof ClusterCommand.Failover(var candidate, var _)) {
+                return candidate;
+            }
+            if (order.command() instanceof ClusterCommand.Switchover(var candidate)) {
+                return candidate;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean couldSurelyLead(
+            InstanceId id, SortedMap<InstanceId, Hearsay.Word> words, long nowNanos, boolean planned) {
+        var word = words.get(id);
+        return word != null
+                && !scene.forks().missesJoinOf(id)
+                && decisions.isSurelyThere(id, word, nowNanos)
+                && Decisions.hasRoom(word.report().postgres())
+                && !(planned && (word.report().couldNotLead() || !hasJoined(id)))
+                && !(planned && ofOwnAccord && !streams(word));
+    }
+
+    /** A leader that hands over by itself, for other parameters say, does so to one that streams. */
+    private static boolean streams(Hearsay.Word word) {
+        return word.report()
+                .postgres()
+                .upstream()
+                .filter(PostgresReport.Upstream::streaming)
+                .isPresent();
+    }
+
+    /** A leader that is well need not hand over to one that it has only just begun to serve again. */
+    private boolean hasJoined(InstanceId id) {
+        return scene.journal()
+                .flatMap(state -> state.instance(id))
+                .filter(instance -> instance.membership() == Membership.JOINED)
+                .isPresent();
+    }
+
+    /** Where the event says of somebody what nobody has said, or does not say who was chosen. */
+    private Optional<String> misquote(String orchestrator, long decidedNanos, Choice choice) {
+        for (var verdict : choice.candidates()) {
+            var marked = verdict.verdict() == Verdict.CHOSEN;
+            if (marked != verdict.instance().equals(choice.chosen())) {
+                return Optional.of("%s is marked %s, but %s was chosen"
+                        .formatted(verdict.instance(), verdict.verdict(), choice.chosen()));
+            }
+            var position = verdict.received();
+            if (position.isPresent()
+                    && !scene.hearsay()
+                            .hasSaid(
+                                    orchestrator,
+                                    verdict.instance(),
+                                    report -> position.equals(readableEnd(report)),
+                                    decisions.certainNanos(),
+                                    decidedNanos)) {
+                return Optional.of("%s is recorded with WAL up to %s, which differs from its last report"
+                        .formatted(verdict.instance(), position.get()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Lsn> readableEnd(AgentReport report) {
+        return report.storage()
+                .flatMap(StorageReport::damage)
+                .map(WalDamage::readable)
+                .orElseGet(report.postgres()::position);
+    }
+}

@@ -1,0 +1,266 @@
+package io.matriarch.simulator.invariant.internal.failover;
+
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.PostgresReport.ServerRole;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Decisions;
+import io.matriarch.simulator.invariant.internal.scene.Declared;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * In quorum mode, after a revocation: whoever is said to have pledged has, on disk, and has said so, with the position that counts; and of every set of standbys that may have
+ * acknowledged a write, so many have pledged and are no further than who is chosen that it has whatever was acknowledged: n-k+1. Or the
+ * old leader, whose record of standbys it is, has pledged itself, with no more WAL than who is chosen, one of them: then it will never
+ * acknowledge what that one lacks. Of anybody else nobody knows that its WAL is that leader's. Of those that have the same, one that has room on its
+ * disk is not passed over for one that has none, nor, among such, one with a higher {@code failover_priority}.
+ */
+public final class TheMostAdvancedOfThePledgedLeads implements Checker {
+
+    private final Scene scene;
+    private final Verdicts verdicts;
+    private final Decisions decisions;
+    private final Map<OperationId, RevocationStarted> revocations = new HashMap<>();
+
+    private record Position(Timeline timeline, Lsn lsn) {
+        private static final Comparator<Position> ORDER =
+                Comparator.comparing(Position::timeline).thenComparing(Position::lsn);
+
+        boolean isAtMost(Position other) {
+            return ORDER.compare(this, other) <= 0;
+        }
+    }
+
+    public TheMostAdvancedOfThePledgedLeads(Scene scene, Verdicts verdicts) {
+        this.scene = scene;
+        this.verdicts = verdicts;
+        this.decisions = new Decisions(scene);
+    }
+
+    /** Whether such a choice is judged here, and not by what everybody was known to have. */
+    public static boolean judges(FailoverStarted started) {
+        return started.evidence().stream().anyMatch(e -> e instanceof Evidence.Pledged);
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof EventPersisted persisted) {
+            decisions.on(atNanos, persisted.event());
+            onEvent(atNanos, persisted.writer(), persisted.event());
+        }
+    }
+
+    private void onEvent(long atNanos, String writer, ClusterEvent event) {
+        if (event instanceof RevocationStarted started) {
+            revocations.put(started.operation(), started);
+        } else if (event instanceof FailoverStarted started && judges(started)) {
+            var revocation = revocations.get(started.operation());
+            if (revocation == null) {
+                violated(
+                        atNanos,
+                        "%s is promoted on detached standbys, but no standby was asked to detach"
+                                .formatted(started.to()));
+            } else {
+                judge(atNanos, writer, revocation, started);
+            }
+        }
+    }
+
+    private void judge(long atNanos, String writer, RevocationStarted revocation, FailoverStarted started) {
+        var pledged = new TreeMap<InstanceId, Position>();
+        for (var evidence : started.evidence()) {
+            if (evidence instanceof Evidence.Pledged(var instance, var epoch, var received, var _)) {
+                if (epoch.isBefore(started.epoch()) || scene.pledgedBy(instance).isBefore(started.epoch())) {
+                    violated(atNanos, "%s has not detached for epoch %s".formatted(instance, started.epoch()));
+                } else if (!hasSaid(atNanos, writer, started, instance, received)) {
+                    violated(
+                            atNanos,
+                            "%s is recorded as detached for epoch %s with WAL up to %s, which it never reported"
+                                    .formatted(instance, started.epoch(), received));
+                }
+                pledged.put(instance, new Position(timelineOf(instance, started), received));
+            }
+        }
+        var chosen = pledged.get(started.to());
+        if (chosen == null) {
+            violated(atNanos, "%s was chosen although it has not detached".formatted(started.to()));
+            return;
+        }
+        judgePreference(atNanos, writer, revocation, started, pledged);
+        judgeLags(atNanos, revocation, started, pledged);
+        var ended = pledged.get(revocation.from());
+        var isItsRecord = scene.journal()
+                .flatMap(ClusterState::leader)
+                .filter(leader -> leader.epoch().equals(revocation.standbys().epoch()))
+                .isPresent();
+        if (ended != null && ended.isAtMost(chosen) && isItsRecord && isCounted(started.to(), revocation)) {
+            return;
+        }
+        var behind = pledged.entrySet().stream()
+                .filter(entry -> entry.getValue().isAtMost(chosen))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+        revocation.standbys().inForce().stream()
+                .filter(set -> !covers(behind, set))
+                .findFirst()
+                .ifPresent(set -> violated(
+                        atNanos,
+                        "%s was chosen with WAL up to %s; %s may have acknowledged more, because only %s are known not to be ahead"
+                                .formatted(started.to(), chosen.lsn(), set, behind)));
+    }
+
+    /** Of each it is said how much it lacks of what the most advanced standby has. */
+    private void judgeLags(
+            long atNanos,
+            RevocationStarted revocation,
+            FailoverStarted started,
+            SortedMap<InstanceId, Position> pledged) {
+        var most = pledged.entrySet().stream()
+                .filter(entry -> !entry.getKey().equals(revocation.from()))
+                .map(Map.Entry::getValue)
+                .max(Position.ORDER);
+        for (var candidate : started.candidates()) {
+            var lacks = Optional.ofNullable(pledged.get(candidate.instance()))
+                    .flatMap(has -> most.map(
+                            end -> Math.max(0, end.lsn().value() - has.lsn().value())));
+            if (!candidate.lagBytes().equals(lacks)) {
+                violated(
+                        atNanos,
+                        "%s lags the other standbys by %s bytes, but its verdict is: %s"
+                                .formatted(candidate.instance(), lacks, candidate));
+            }
+        }
+    }
+
+    /** Whether the old leader may have counted it: of others nobody knows that its WAL is that leader's. */
+    private static boolean isCounted(InstanceId standby, RevocationStarted revocation) {
+        return revocation.standbys().inForce().stream()
+                .anyMatch(set -> set.standbys().contains(standby));
+    }
+
+    /** Of those that have the same WAL one has room on its disk, or is declared to take over rather than others. */
+    private void judgePreference(
+            long atNanos,
+            String writer,
+            RevocationStarted revocation,
+            FailoverStarted started,
+            SortedMap<InstanceId, Position> pledged) {
+        var state = scene.journal().orElseThrow();
+        if (decisions.isUntimely(atNanos)
+                || state.suspicion().filter(s -> !s.triedInVain().isEmpty()).isPresent()) {
+            return;
+        }
+        for (var other : pledged.keySet()) {
+            var spec = state.instance(other).map(InstanceState::spec).filter(Declared::toLead);
+            if (spec.isPresent()
+                    && isCounted(other, revocation)
+                    && pledged.get(other).equals(pledged.get(started.to()))
+                    && isPreferred(writer, state, spec.get(), started.to())) {
+                violated(
+                        atNanos,
+                        "%s was chosen although %s has as much WAL and ranks higher".formatted(started.to(), other));
+            }
+        }
+    }
+
+    private boolean isPreferred(String writer, ClusterState state, InstanceSpec other, InstanceId chosen) {
+        return scene.hearsay().orchestratorsOf(writer).stream().allMatch(orchestrator -> {
+            var words = scene.hearsay().known(orchestrator, decisions.certainNanos());
+            var its = words.get(other.id());
+            var chosens = words.get(chosen);
+            return its != null
+                    && chosens != null
+                    && decisions.isSurelyThere(other.id(), its, decisions.lastNanos())
+                    && its.report().postgres().state() == ServerState.RUNNING
+                    && its.report()
+                            .postgres()
+                            .role()
+                            .filter(ServerRole.STANDBY::equals)
+                            .isPresent()
+                    && state.instance(other.id())
+                            .filter(i -> i.task().isEmpty())
+                            .isPresent()
+                    && isPreferred(
+                            other,
+                            its.report().postgres(),
+                            state.instance(chosen).orElseThrow().spec(),
+                            chosens.report().postgres());
+        });
+    }
+
+    private static boolean isPreferred(
+            InstanceSpec other, PostgresReport itsReport, InstanceSpec chosen, PostgresReport chosensReport) {
+        var hasRoom = Decisions.hasRoom(itsReport);
+        return hasRoom == Decisions.hasRoom(chosensReport)
+                ? Declared.isPreferred(other, itsReport, chosen, chosensReport)
+                : hasRoom;
+    }
+
+    private boolean hasSaid(long atNanos, String writer, FailoverStarted started, InstanceId instance, Lsn received) {
+        return decisions.isUntimely(atNanos)
+                || scene.hearsay().orchestratorsOf(writer).stream()
+                        .anyMatch(orchestrator -> scene.hearsay()
+                                .hasSaid(
+                                        orchestrator,
+                                        instance,
+                                        report -> isPledge(report, started.epoch(), received),
+                                        decisions.certainNanos(),
+                                        decisions.lastNanos()));
+    }
+
+    private static boolean isPledge(AgentReport report, Epoch epoch, Lsn received) {
+        return report.pledged().filter(promised -> !promised.isBefore(epoch)).isPresent()
+                && report.postgres().position().filter(received::equals).isPresent();
+    }
+
+    private static boolean covers(Set<InstanceId> some, StandbySet set) {
+        var needed = set.standbys().size() - set.acknowledgements() + 1;
+        return set.acknowledgements() > 0
+                && set.standbys().stream().filter(some::contains).count() >= needed;
+    }
+
+    private Timeline timelineOf(InstanceId instance, FailoverStarted started) {
+        var led = scene.journal()
+                .flatMap(ClusterState::leader)
+                .filter(leader -> leader.instance().equals(instance));
+        if (led.isPresent()) {
+            return led.get().timeline();
+        }
+        return started.candidates().stream()
+                .filter(verdict -> verdict.instance().equals(instance))
+                .findFirst()
+                .flatMap(CandidateVerdict::timeline)
+                .orElse(new Timeline(1));
+    }
+
+    private void violated(long atNanos, String what) {
+        verdicts.violated(Invariant.THE_BEST_IS_PROMOTED, atNanos, what);
+    }
+}

@@ -1,0 +1,181 @@
+package io.matriarch.simulator.invariant.internal.journal;
+
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverCompleted;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
+import io.matriarch.protocol.event.LeaderRecovered;
+import io.matriarch.protocol.event.LeaderRestartOrdered;
+import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.event.SwitchoverCompleted;
+import io.matriarch.protocol.event.SwitchoverLeaderStopped;
+import io.matriarch.protocol.event.SwitchoverPrepared;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.evidence.PhaseDuration;
+import io.matriarch.protocol.evidence.PhaseDuration.Phase;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.fault.FaultArea;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Decisions;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the journal says of the times of a change of leader is so, for people judge by it whether {@code pg_rto} was kept, and what took long:
+ * <ul>
+ *   <li>a leader that is suspected was last well when it last said so;
+ *   <li>one whose server is said to have ended did so after that;
+ *   <li>a change names when the leader was last well and since when it was suspected, as the suspicion did;
+ *   <li>the parts of a complete change last from one of its events to the next.
+ * </ul>
+ */
+public final class ChangesAreTimedRight implements Checker {
+
+    private static final List<Phase> OF_FAILOVER = List.of(Phase.DETECT, Phase.FENCE, Phase.PROMOTE);
+    private static final List<Phase> OF_SWITCHOVER = List.of(Phase.CHECKPOINT, Phase.STOP, Phase.PROMOTE);
+
+    /** What is heard is counted within that time. */
+    private static final long COUNTED_NANOS = Duration.ofMillis(250).toNanos();
+
+    /** An orchestrator that was disturbed so lately may have begun anew, or counts late what it hears. One whose clock was set is long in coming right. */
+    private static final long DISTURBED_NANOS = Duration.ofSeconds(20).toNanos();
+
+    private final Scene scene;
+    private final Verdicts verdicts;
+    private Optional<LeaderSuspected> suspicion = Optional.empty();
+    private Optional<OperationId> change = Optional.empty();
+
+    /** When the parts of the change began so far. */
+    private final List<Instant> begun = new ArrayList<>();
+
+    public ChangesAreTimedRight(Scene scene, Verdicts verdicts) {
+        this.scene = scene;
+        this.verdicts = verdicts;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof EventPersisted persisted) {
+            on(atNanos, persisted.writer(), persisted.event());
+        }
+    }
+
+    private void on(long atNanos, String writer, ClusterEvent event) {
+        if (event instanceof LeaderSuspected suspected) {
+            suspicion = Optional.of(suspected);
+            judge(atNanos, writer, suspected);
+        } else if (event instanceof LeaderRecovered || event instanceof LeaderPromoted) {
+            suspicion = Optional.empty();
+        } else if (event instanceof RevocationStarted e) {
+            decided(atNanos, e.operation(), List.of(e.failedAt(), e.suspectedAt()), e.at());
+        } else if (event instanceof LeaderRestartOrdered e) {
+            judge(atNanos, e.evidence());
+        } else if (event instanceof FailoverStarted e) {
+            judge(atNanos, e.evidence());
+            decided(atNanos, e.operation(), List.of(e.failedAt(), e.suspectedAt()), e.at());
+        } else if (event instanceof SwitchoverStarted e) {
+            begin(e.operation(), List.of(e.at()));
+        } else if (event instanceof SwitchoverPrepared e) {
+            begun.add(e.at());
+        } else if (event instanceof SwitchoverLeaderStopped e) {
+            begun.add(e.at());
+        } else if (event instanceof FailoverCompleted e) {
+            completed(atNanos, e.operation(), OF_FAILOVER, e.phases(), e.at());
+        } else if (event instanceof SwitchoverCompleted e) {
+            completed(atNanos, e.operation(), OF_SWITCHOVER, e.phases(), e.at());
+        }
+    }
+
+    private void begin(OperationId operation, List<Instant> moments) {
+        change = Optional.of(operation);
+        begun.clear();
+        begun.addAll(moments);
+    }
+
+    /** A failover after a revocation is the same change. What an operator wants needs no suspicion. */
+    private void decided(long atNanos, OperationId operation, List<Instant> named, Instant now) {
+        var known = change.filter(operation::equals).isPresent()
+                ? List.copyOf(begun.subList(0, 2))
+                : suspicion.map(s -> List.of(s.lastWellAt(), s.at())).orElse(List.of(now, now));
+        if (!named.equals(known)) {
+            violated(
+                    atNanos,
+                    "the leader was last healthy and then suspected at %s, but the failover records %s"
+                            .formatted(known, named));
+        }
+        begin(operation, named);
+        begun.add(now);
+    }
+
+    private void completed(
+            long atNanos, OperationId operation, List<Phase> names, List<PhaseDuration> told, Instant now) {
+        suspicion = Optional.empty();
+        if (change.filter(operation::equals).isEmpty() || begun.size() != names.size()) {
+            return;
+        }
+        begun.add(now);
+        var lasted = new ArrayList<PhaseDuration>();
+        for (var part = 0; part < names.size(); part++) {
+            var duration = Duration.between(begun.get(part), begun.get(part + 1));
+            lasted.add(new PhaseDuration(names.get(part), duration.isNegative() ? Duration.ZERO : duration));
+        }
+        if (!told.equals(lasted)) {
+            violated(atNanos, "a leader change lasted %s, but its event records %s".formatted(lasted, told));
+        }
+    }
+
+    private void judge(long atNanos, String writer, LeaderSuspected suspected) {
+        var named = Decisions.nanos(suspected.lastWellAt());
+        var decided = Decisions.nanos(suspected.at());
+        var saidSo = scene.hearsay().orchestratorsOf(writer).stream()
+                .map(by -> scene.hearsay().whenSaid(by, suspected.leader(), scene::isServing))
+                .toList();
+        // Who has not heard it at all says that it was well until now.
+        var isSo = saidSo.stream()
+                .anyMatch(moments -> moments.isEmpty()
+                        || (moments.stream().anyMatch(at -> at <= named && named - at <= COUNTED_NANOS)
+                                && moments.stream()
+                                        .noneMatch(at -> at > named + COUNTED_NANOS && at < decided - COUNTED_NANOS)));
+        if (!isSo && !isDisturbed(atNanos)) {
+            violated(
+                    atNanos,
+                    "%s is suspected, but it was not last healthy at the recorded time %s"
+                            .formatted(suspected.leader(), suspected.lastWellAt()));
+        }
+    }
+
+    private void judge(long atNanos, List<Evidence> evidence) {
+        for (var given : evidence) {
+            if (given.fact() instanceof Evidence.PostgresStopped(var instance, var _, var seenAt)
+                    && suspicion.filter(s -> seenAt.isBefore(s.lastWellAt())).isPresent()
+                    && !isDisturbed(atNanos)) {
+                violated(
+                        atNanos,
+                        "PostgreSQL on %s is recorded as stopped at %s, but was healthy after that"
+                                .formatted(instance, seenAt));
+            }
+        }
+    }
+
+    private boolean isDisturbed(long atNanos) {
+        return scene.troubles().all().stream()
+                .filter(trouble -> trouble.fault().kind().area() == FaultArea.ORCHESTRATOR)
+                .anyMatch(trouble ->
+                        trouble.fault() instanceof Fault.ClockStepped || trouble.isFelt(atNanos, DISTURBED_NANOS));
+    }
+
+    private void violated(long atNanos, String what) {
+        verdicts.violated(Invariant.THE_JOURNAL_TELLS_THE_TIMES, atNanos, what);
+    }
+}

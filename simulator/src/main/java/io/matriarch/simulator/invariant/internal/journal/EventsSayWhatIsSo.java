@@ -1,0 +1,313 @@
+package io.matriarch.simulator.invariant.internal.journal;
+
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.BootstrapCompleted;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.event.FailoverCompleted;
+import io.matriarch.protocol.event.FailoverRefused;
+import io.matriarch.protocol.event.LeaderPromoted;
+import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.StandbySetChosen;
+import io.matriarch.protocol.event.SwitchoverCompleted;
+import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.simulator.fault.FaultArea;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Decisions;
+import io.matriarch.simulator.invariant.internal.scene.Declared;
+import io.matriarch.simulator.invariant.internal.scene.DeclaredZones;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Whoever asks the journal why something was done is told what was so, by what its orchestrator had heard and was asked to do:
+ * <ul>
+ *   <li>a suspicion says what speaks against the leader;
+ *   <li>for as long as an agent is said to be silent nothing was heard of it, and something just before;
+ *   <li>the WAL of a server that has ended is said to end where its agent has said so;
+ *   <li>a failover was forced by an operator if he gave such a command;
+ *   <li>where nobody may lead, it is said of each instance why not;
+ *   <li>a candidate is not said to name no obstacle when it has;
+ *   <li>a new leader writes on the timeline that it has named, unless it has fallen silent;
+ *   <li>who has begun to be counted for acknowledgements is said to stream, and who has ceased to be is said not to.
+ * </ul>
+ */
+public final class EventsSayWhatIsSo implements Checker {
+
+    /** What is heard is counted within that time. */
+    private static final long COUNTED_NANOS = Duration.ofMillis(250).toNanos();
+
+    /** An orchestrator that was disturbed so lately may have begun anew, or counts late what it hears. */
+    private static final long DISTURBED_NANOS = Duration.ofSeconds(20).toNanos();
+
+    /** Whoever is said to lead by its own word has given it just now. */
+    private static final long SILENT_NANOS = Duration.ofMillis(900).toNanos();
+
+    /** Then the figures are those of whole sets of standbys. */
+    private static final String OF_PLEDGES = "too-few-pledges";
+
+    private final Scene scene;
+    private final Verdicts verdicts;
+    private final Decisions decisions;
+    private final Set<StandbyRecord> recordedSets = new HashSet<>();
+
+    public EventsSayWhatIsSo(Scene scene, Verdicts verdicts) {
+        this.scene = scene;
+        this.verdicts = verdicts;
+        this.decisions = new Decisions(scene);
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof Happening.StandbysRecorded recorded) {
+            recordedSets.add(recorded.record().arrived());
+        } else if (happening instanceof EventPersisted persisted) {
+            decisions.on(atNanos, persisted.event());
+            complaint(atNanos, persisted.writer(), persisted.event())
+                    .ifPresent(what -> verdicts.violated(Invariant.PEOPLE_ARE_TOLD_WHAT_IS_SO, atNanos, what));
+        }
+    }
+
+    private Optional<String> complaint(long atNanos, String writer, ClusterEvent event) {
+        for (var fact : Decisions.evidence(event)) {
+            var misquoted = ofFact(atNanos, writer, fact);
+            if (misquoted.isPresent()) {
+                return misquoted;
+            }
+        }
+        return switch (event) {
+            case LeaderSuspected e -> ofSuspicion(e);
+            case FailoverRefused e -> ofRefusal(e);
+            case FailoverAbandoned e -> ofFailure(atNanos, writer, e);
+            case StandbySetChosen e when !scene.isOffline() -> ofStandbys(e);
+            case BootstrapCompleted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());
+            case LeaderPromoted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());
+            case FailoverCompleted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());
+            case SwitchoverCompleted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());
+            default -> Optional.empty();
+        };
+    }
+
+    private Optional<String> ofFact(long atNanos, String writer, Evidence fact) {
+        return switch (fact) {
+            case Evidence.AgentUnreachable(var instance, var silence, var seenAt) -> {
+                var lastHeard = Decisions.nanos(seenAt) - silence.toNanos();
+                // What comes while the journal is written waits, and counts as heard after that.
+                yield isDisturbed(atNanos)
+                                || areOrchestratorsInTrouble(lastHeard)
+                                || wasLastHeardAt(writer, instance, lastHeard)
+                        ? Optional.empty()
+                        : Optional.of("the last report of %s was not received %d ms before %s, as the evidence states"
+                                .formatted(instance, silence.toMillis(), seenAt));
+            }
+            case Evidence.PostgresStopped(var instance, var end, var _) ->
+                mayHaveSaid(
+                                atNanos,
+                                writer,
+                                instance,
+                                report -> report.postgres().isStopped()
+                                        && report.postgres().position().equals(end))
+                        ? Optional.empty()
+                        : Optional.of("the evidence puts the end of WAL of %s at %s, which its agent never reported"
+                                .formatted(instance, end));
+            case Evidence.OrderedByOperator(var forced, var _) ->
+                wasOrdered(forced)
+                        ? Optional.empty()
+                        : Optional.of("the evidence states that an operator %s a failover, but none did"
+                                .formatted(forced ? "forced" : "requested"));
+            default -> Optional.empty();
+        };
+    }
+
+    /** Who has not heard it at all counts from when it began to listen. */
+    private boolean wasLastHeardAt(String writer, InstanceId instance, long nanos) {
+        return scene.hearsay().orchestratorsOf(writer).stream()
+                .map(by -> scene.hearsay().whenSaid(by, instance, _ -> true))
+                .anyMatch(moments ->
+                        moments.isEmpty() || moments.stream().anyMatch(at -> Math.abs(at - nanos) <= COUNTED_NANOS));
+    }
+
+    /** To have another leader of a standby cluster costs nothing, whichever command asks for it; and whoever restores data leads with them. */
+    private boolean wasOrdered(boolean forced) {
+        return scene.troubles().orders().stream().anyMatch(order -> switch (order.command()) {
+            case ClusterCommand.Failover failover -> failover.force() == forced;
+            case ClusterCommand.Abort abort -> forced && abort.force();
+            case ClusterCommand.Switchover _, ClusterCommand.Restore _ -> !forced;
+            default -> false;
+        });
+    }
+
+    private static Optional<String> ofSuspicion(LeaderSuspected suspected) {
+        return suspected.evidence().stream().map(Evidence::fact).anyMatch(EventsSayWhatIsSo::speaksAgainstALeader)
+                ? Optional.empty()
+                : Optional.of("%s is suspected without evidence of a failure: %s"
+                        .formatted(suspected.leader(), suspected.evidence()));
+    }
+
+    private static boolean speaksAgainstALeader(Evidence fact) {
+        return fact instanceof Evidence.PostgresStopped
+                || fact instanceof Evidence.PostgresUnhealthy
+                || fact instanceof Evidence.AgentUnreachable;
+    }
+
+    private Optional<String> ofRefusal(FailoverRefused refused) {
+        if (refused.code().equals(OF_PLEDGES)) {
+            return Optional.empty();
+        }
+        var others = new TreeSet<>(
+                scene.journal().map(state -> state.instances().keySet()).orElse(Set.of()));
+        others.remove(refused.leader());
+        var rejected = refused.candidates().stream()
+                .filter(candidate -> candidate.verdict() == Verdict.REJECTED)
+                .filter(candidate -> refused.reason().contains(candidate.reason()))
+                .map(CandidateVerdict::instance)
+                .collect(Collectors.toSet());
+        return rejected.equals(others)
+                ? Optional.empty()
+                : Optional.of(
+                        "a refused failover gives reasons for %s, expected reasons for %s".formatted(rejected, others));
+    }
+
+    private Optional<String> ofFailure(long atNanos, String writer, FailoverAbandoned abandoned) {
+        return abandoned.reason().contains("its agent reports no error")
+                        && !mayHaveSaid(
+                                atNanos,
+                                writer,
+                                abandoned.candidate(),
+                                report -> report.obstacle().isEmpty())
+                ? Optional.of("%s reported an error, but the event states that it reported none"
+                        .formatted(abandoned.candidate()))
+                : Optional.empty();
+    }
+
+    /** Of whoever has taken the key and fallen silent nobody knows the timeline: then the last one that was heard of is named. */
+    private Optional<String> ofTimeline(
+            long atNanos, String writer, InstanceId leader, Epoch epoch, Timeline timeline) {
+        return isSilent(writer, leader)
+                        || mayHaveSaid(
+                                atNanos,
+                                writer,
+                                leader,
+                                report -> leads(report, epoch)
+                                        && report.postgres().timeline().equals(Optional.of(timeline)))
+                ? Optional.empty()
+                : Optional.of(
+                        "%s is recorded as leader on timeline %s, which it never reported".formatted(leader, timeline));
+    }
+
+    private boolean isSilent(String writer, InstanceId instance) {
+        return scene.hearsay().orchestratorsOf(writer).stream()
+                .anyMatch(by -> scene.hearsay()
+                        .lastSaid(by, instance, decisions.lastNanos())
+                        .filter(word -> decisions.lastNanos() - word.atNanos() < SILENT_NANOS)
+                        .isEmpty());
+    }
+
+    private boolean leads(AgentReport report, Epoch epoch) {
+        return report.heldEpoch().equals(Optional.of(epoch))
+                && (report.postgres().mayBeWritable() || scene.outside().isPresent());
+    }
+
+    private Optional<String> ofStandbys(StandbySetChosen chosen) {
+        var before = scene.journal().map(ClusterState::standbys).orElseThrow().standbys();
+        var after = chosen.standbys().standbys();
+        var state = scene.journal().orElseThrow();
+        if (before.equals(after)
+                && !state.standbys().equals(chosen.standbys())
+                && chosen.reason().equals("pg_sync_node_count has changed")) {
+            return Optional.empty();
+        }
+        if (chosen.reason().equals("etcd records this set")
+                && recordedSets.contains(StandbyRecord.settled(chosen.epoch(), chosen.standbys()))) {
+            return Optional.empty();
+        }
+        var changes =
+                after.isEmpty() ? chosen.reason().replaceFirst("; pg_sync_strict is false; .*", "") : chosen.reason();
+        var told = Arrays.stream(changes.split(", "))
+                .map(this::withoutZones)
+                .map(reason -> withoutTags(state, reason, after))
+                .collect(Collectors.toSet());
+        var come = after.stream().filter(id -> !before.contains(id)).map(id -> id + " is streaming");
+        var gone = before.stream().filter(id -> !after.contains(id)).map(id -> id + " stopped streaming");
+        var changed = Stream.concat(come, gone).collect(Collectors.toSet());
+        return told.equals(changed)
+                ? Optional.empty()
+                : Optional.of(
+                        "the synchronous standbys changed from %s to %s, which does not match the recorded reason: %s"
+                                .formatted(before, after, chosen.reason()));
+    }
+
+    /** A reason that follows from tags as the usual one for the same change, provided that the declaration bears it out. */
+    private static String withoutTags(ClusterState state, String reason, Collection<InstanceId> chosen) {
+        return state.instances().values().stream()
+                .filter(gone -> (reason.equals(gone.id() + " ranks below the others")
+                                && (!Declared.toLead(gone.spec()) || Declared.isOutranked(state, gone.id(), chosen)))
+                        || (reason.equals(gone.id() + " may no longer be synchronous")
+                                && !Declared.toAcknowledge(gone.spec())))
+                .findFirst()
+                .map(gone -> gone.id() + " stopped streaming")
+                .orElse(reason);
+    }
+
+    /** A reason that names zones as the usual one for the same change, provided that the declaration bears it out. */
+    private String withoutZones(String reason) {
+        var state = scene.journal().orElseThrow();
+        var primary = state.leader().orElseThrow().instance();
+        var isRequired = DeclaredZones.sync(state.settings()).equals("require");
+        for (var id : state.instances().keySet()) {
+            var isNear = DeclaredZones.isTooNear(state, primary, id);
+            if (isNear && reason.equals(id + " is in the primary's zone")) {
+                return id + " stopped streaming";
+            }
+            if (!isNear && isRequired && reason.equals(id + " is required because it is in another zone")) {
+                return id + " is streaming";
+            }
+        }
+        return reason;
+    }
+
+    /** Whether that may have been the last word of {@code instance} when it was decided; whoever was not heard at all may have said anything. */
+    private boolean mayHaveSaid(long atNanos, String writer, InstanceId instance, Predicate<AgentReport> what) {
+        return decisions.isUntimely(atNanos)
+                || scene.hearsay().orchestratorsOf(writer).stream()
+                        .anyMatch(by -> isUnheard(by, instance)
+                                || scene.hearsay()
+                                        .hasSaid(by, instance, what, decisions.certainNanos(), decisions.lastNanos()));
+    }
+
+    private boolean isUnheard(String orchestrator, InstanceId instance) {
+        return scene.hearsay()
+                .lastSaid(orchestrator, instance, decisions.lastNanos())
+                .isEmpty();
+    }
+
+    private boolean isDisturbed(long atNanos) {
+        return decisions.isUntimely(atNanos) || areOrchestratorsInTrouble(atNanos);
+    }
+
+    private boolean areOrchestratorsInTrouble(long atNanos) {
+        return scene.troubles().felt(atNanos, DISTURBED_NANOS).stream()
+                .anyMatch(trouble -> trouble.fault().kind().area() == FaultArea.ORCHESTRATOR);
+    }
+}

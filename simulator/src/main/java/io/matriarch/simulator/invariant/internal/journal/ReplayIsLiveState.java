@@ -1,0 +1,396 @@
+package io.matriarch.simulator.invariant.internal.journal;
+
+import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.SharedWal;
+import io.matriarch.protocol.event.BootstrapCompleted;
+import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRemovalStarted;
+import io.matriarch.protocol.event.FailoverCompleted;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
+import io.matriarch.protocol.event.LeaderRecovered;
+import io.matriarch.protocol.event.LeaderRestartOrdered;
+import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.PromotionStarted;
+import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.event.SwitchoverCompleted;
+import io.matriarch.protocol.event.SwitchoverLeaderStopped;
+import io.matriarch.protocol.event.SwitchoverPrepared;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.history.Happening.FenceBegun;
+import io.matriarch.simulator.history.Happening.Told;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.Truth;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Forks;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Replaying the journal gives the live state, and every action outside was in the journal before:
+ * <ul>
+ *   <li>nobody is told to lead, or to follow somebody, in an epoch for which the journal had not decided that; nor, in a switchover,
+ *       to lead or to stream from the successor before the journal says that, and where, the old leader stopped; nor to copy a new
+ *       leader before the journal says that it leads;
+ *   <li>nobody is told to pledge an epoch in which the journal does not take a leader's standbys away;
+ *   <li>a leader that is replaced because it was thought lost is told so with that, for it may accept writes again;
+ *   <li>what a leader without etcd asks is carried only while no change of leader is under way;
+ *   <li>no work is ordered, and nobody told to rest, that the journal does not know of;
+ *   <li>nobody is fenced who was not suspected or replaced in the journal;
+ *   <li>events and snapshots are read as they were written;
+ *   <li>after each event the state has what the events say by another reading ({@link Chronicle}).
+ * </ul>
+ */
+public final class ReplayIsLiveState implements Checker {
+
+    /** Longer than a copy of the actor that is behind may take to learn of it. */
+    private static final long CAUGHT_UP_NANOS = Duration.ofSeconds(40).toNanos();
+
+    private final Verdicts verdicts;
+    private final Map<Epoch, Decided> decisions = new TreeMap<>();
+    private final Map<OperationId, Epoch> switchovers = new HashMap<>();
+    private final Set<Epoch> revocations = new HashSet<>();
+    private final Set<OperationId> works = new HashSet<>();
+    private final Set<InstanceId> suspected = new HashSet<>();
+    private final Set<InstanceId> removed = new HashSet<>();
+    private final Set<InstanceId> held = new HashSet<>();
+    /** The primary that an upgrade stops in that epoch, and whose last WAL the standbys receive. */
+    private final Map<Epoch, InstanceId> stopping = new TreeMap<>();
+
+    private final Chronicle journal = new Chronicle();
+    private Forks forks = new Forks();
+    private String lastWriter = "";
+    private boolean clusterRemoved;
+    private long persisted;
+    private long persistedNanos;
+
+    /** What the journal says of an epoch. */
+    private static final class Decided {
+        private final InstanceId leader;
+        /** Who hands over, at a switchover. */
+        private final Optional<InstanceId> from;
+
+        /** Who led before, where nothing but a suspicion speaks against it. */
+        private final Optional<InstanceId> thoughtLost;
+
+        private boolean prepared;
+        private Optional<Lsn> stoppedAt = Optional.empty();
+        private boolean completed;
+
+        private Decided(InstanceId leader, Optional<InstanceId> from, Optional<InstanceId> thoughtLost) {
+            this.leader = leader;
+            this.from = from;
+            this.thoughtLost = thoughtLost;
+        }
+
+        static Decided running(InstanceId leader) {
+            var decided = new Decided(leader, Optional.empty(), Optional.empty());
+            decided.completed = true;
+            return decided;
+        }
+
+        static Decided of(BootstrapStarted started) {
+            return new Decided(started.leader(), Optional.empty(), Optional.empty());
+        }
+
+        static Decided of(SwitchoverStarted started) {
+            return new Decided(started.to(), Optional.of(started.from()), Optional.empty());
+        }
+
+        static Decided of(PromotionStarted started) {
+            return new Decided(started.leader(), Optional.empty(), Optional.empty());
+        }
+
+        /** Whose standbys were taken away can acknowledge nothing, whether it is back or not. */
+        static Decided of(FailoverStarted started, boolean suspected) {
+            var revoked = started.revokedAt().isPresent();
+            return new Decided(
+                    started.to(),
+                    Optional.empty(),
+                    started.from()
+                            .filter(_ ->
+                                    suspected && !revoked && started.restored().isEmpty()));
+        }
+
+        boolean isFollowed(InstanceId by, Assignment.Follow follow) {
+            if (from.isPresent() && !completed) {
+                return prepared && !follow.leaderReady() && isFollowedAtHandover(by, from.get(), follow);
+            }
+            return leader.equals(follow.leader()) && (completed || (!follow.leaderReady() && isHeardFirst(by, follow)));
+        }
+
+        private boolean isHeardFirst(InstanceId by, Assignment.Follow follow) {
+            return thoughtLost.filter(by::equals).isEmpty()
+                    || follow.unlessBack().orElse(false);
+        }
+
+        /**
+         * The old leader turns to its successor when it has prepared that. The others go on receiving from the old one, and turn to the successor
+         * when the journal says where the old one's WAL has ended.
+         */
+        private boolean isFollowedAtHandover(InstanceId by, InstanceId old, Assignment.Follow follow) {
+            if (follow.leader().equals(old)) {
+                return !by.equals(old);
+            }
+            return follow.leader().equals(leader)
+                    && (by.equals(old)
+                            || (!by.equals(leader)
+                                    && stoppedAt.isPresent()
+                                    && follow.shared().map(SharedWal::end).equals(stoppedAt)));
+        }
+    }
+
+    public ReplayIsLiveState(Verdicts verdicts) {
+        this.verdicts = verdicts;
+    }
+
+    /** One that leaves what agents are told to {@link DecisionsReachTheJournal}: it may be recorded in etcd alone. */
+    public static Checker ofJournalOnly(Verdicts verdicts, Forks forks) {
+        var whole = new ReplayIsLiveState(verdicts);
+        whole.forks = forks;
+        return new Checker() {
+            @Override
+            public void on(long atNanos, Happening happening) {
+                if (!(happening instanceof Told told && told.orchestrator().equals(Happening.AGENTS))) {
+                    whole.on(atNanos, happening);
+                }
+            }
+
+            @Override
+            public void end(long atNanos, Truth truth) {
+                whole.end(atNanos, truth);
+            }
+        };
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof EventPersisted event) {
+            persisted++;
+            persistedNanos = atNanos;
+            lastWriter = event.writer();
+            onEvent(event.event());
+            journal.on(event.event());
+        } else if (happening instanceof Told told) {
+            onTold(atNanos, told);
+        } else if (happening instanceof FenceBegun(var orchestrator, var instance)) {
+            if (!suspected.contains(instance) && !isDeposed(instance)) {
+                violated(
+                        atNanos,
+                        "%s fences %s, which is not suspected in the journal".formatted(orchestrator, instance));
+            }
+        }
+    }
+
+    /** Whether it was to lead once, and another has come to lead since. */
+    private boolean isDeposed(InstanceId instance) {
+        var deposed = false;
+        var chosen = false;
+        for (var decided : decisions.values()) {
+            var itself = decided.leader.equals(instance);
+            chosen |= itself;
+            deposed = !itself && (deposed || (chosen && decided.completed));
+        }
+        return deposed;
+    }
+
+    private void onEvent(ClusterEvent event) {
+        if (event instanceof BootstrapStarted e) {
+            decisions.put(e.epoch(), Decided.of(e));
+        } else if (event instanceof RevocationStarted e) {
+            revocations.add(e.epoch());
+        } else if (event instanceof FailoverStarted e) {
+            decisions.put(e.epoch(), Decided.of(e, journal.isLeaderSuspected()));
+        } else if (event instanceof PromotionStarted e) {
+            decisions.put(e.epoch(), Decided.of(e));
+        } else if (event instanceof SwitchoverStarted e) {
+            decisions.put(e.epoch(), Decided.of(e));
+            switchovers.put(e.operation(), e.epoch());
+            works.add(e.operation());
+        } else if (event instanceof SwitchoverPrepared e) {
+            decided(switchovers.getOrDefault(e.operation(), Epoch.NONE)).ifPresent(d -> d.prepared = true);
+        } else if (event instanceof SwitchoverLeaderStopped e) {
+            decided(switchovers.getOrDefault(e.operation(), Epoch.NONE))
+                    .ifPresent(d -> d.stoppedAt = Optional.of(e.endOfWal()));
+        } else if (event instanceof BootstrapCompleted e) {
+            decided(e.epoch()).ifPresent(d -> d.completed = true);
+        } else if (event instanceof LeaderPromoted e) {
+            decided(e.epoch()).ifPresent(d -> d.completed = true);
+        } else if (event instanceof FailoverCompleted e) {
+            decided(e.epoch()).ifPresent(d -> d.completed = true);
+        } else if (event instanceof SwitchoverCompleted e) {
+            decided(e.epoch()).ifPresent(d -> d.completed = true);
+        } else if (event instanceof LeaderSuspected e) {
+            suspected.add(e.leader());
+        } else if (event instanceof LeaderRecovered e) {
+            suspected.remove(e.leader());
+        } else if (event instanceof InstanceTaskStarted e) {
+            works.add(e.operation());
+            if (e.kind().removes()) {
+                removed.add(e.instance());
+            }
+        } else if (event instanceof LeaderRestartOrdered e) {
+            works.add(e.operation());
+        } else if (event instanceof ClusterRemovalStarted e) {
+            works.add(e.operation());
+            clusterRemoved = true;
+        } else if (event instanceof ClusterAdopted e) {
+            decisions.put(e.epoch(), Decided.running(e.leader()));
+        } else if (event instanceof MajorUpgradeAdvanced e) {
+            onUpgrade(e);
+        }
+    }
+
+    private void onUpgrade(MajorUpgradeAdvanced event) {
+        held.addAll(event.held());
+        event.primary().ifPresent(primary -> decisions.put(event.epoch(), Decided.running(primary.instance())));
+        if (event.phase() == UpgradePhase.STOPPING) {
+            stopping.put(event.epoch(), event.held().first());
+        }
+    }
+
+    private Optional<Decided> decided(Epoch epoch) {
+        return Optional.ofNullable(decisions.get(epoch));
+    }
+
+    private void onTold(long atNanos, Told told) {
+        var complaint = switch (told.message()) {
+            case ToAgent.Assign(var assignment) -> objection(told.instance(), assignment);
+            case ToAgent.Perform(var operation, var _, var work, var _) ->
+                works.contains(operation)
+                        ? Optional.<String>empty()
+                        : Optional.of("to perform " + work + " as " + operation);
+            case ToAgent.Hello _,
+                    ToAgent.Configure _,
+                    ToAgent.RequestReport _,
+                    ToAgent.Replied _,
+                    ToAgent.Reload _,
+                    ToAgent.Cancel _,
+                    ToAgent.Upgrade _,
+                    ToAgent.FindDrift _,
+                    ToAgent.ChangeCatalog _,
+                    ToAgent.ReadCatalog _,
+                    ToAgent.Jobs _,
+                    ToAgent.Retire _ -> Optional.<String>empty();
+            case ToAgent.Consider(var appeal) ->
+                appeal.withdrawn() ? Optional.<String>empty() : objection(told.orchestrator(), appeal);
+            case ToAgent.Confirm(var appeal, var _) -> objection(told.orchestrator(), appeal);
+        };
+        complaint.ifPresent(what -> violated(
+                atNanos,
+                "%s tells %s %s, which the journal does not record"
+                        .formatted(told.orchestrator(), told.instance(), what)));
+    }
+
+    /** Another orchestrator than the one that has written last may not know yet what is under way. */
+    private Optional<String> objection(String orchestrator, Appeal appeal) {
+        return journal.isChanging() && lastWriter.contains(orchestrator)
+                ? Optional.of("that %s may continue without etcd".formatted(appeal.leader()))
+                : Optional.empty();
+    }
+
+    private Optional<String> objection(InstanceId instance, Assignment assignment) {
+        var decided = decided(assignment.epoch());
+        return switch (assignment) {
+            case Assignment.Lead lead ->
+                decided.filter(d -> d.leader.equals(instance) && (d.from.isEmpty() || mayLeadNow(d, lead)))
+                                .isPresent()
+                        ? Optional.empty()
+                        : Optional.of("to be leader in epoch %s".formatted(lead.epoch()));
+            case Assignment.Follow follow ->
+                decided.filter(d -> d.isFollowed(instance, follow)).isPresent()
+                                || follow.leader().equals(stopping.get(follow.epoch()))
+                        ? Optional.empty()
+                        : Optional.of("to follow %s%s in epoch %s"
+                                .formatted(
+                                        follow.leader(),
+                                        follow.leaderReady() ? ", which is ready," : "",
+                                        follow.epoch()));
+            case Assignment.Detach detach ->
+                revocations.contains(detach.epoch())
+                        ? Optional.empty()
+                        : Optional.of("to detach for epoch %s".formatted(detach.epoch()));
+            case Assignment.Rest rest ->
+                clusterRemoved || removed.contains(instance) || (rest.hold().isPresent() && held.contains(instance))
+                        ? Optional.empty()
+                        : Optional.of("to stop in epoch %s".formatted(rest.epoch()));
+        };
+    }
+
+    private static boolean mayLeadNow(Decided decided, Assignment.Lead lead) {
+        return decided.completed || (decided.stoppedAt.isPresent() && decided.stoppedAt.equals(lead.notBefore()));
+    }
+
+    @Override
+    public void end(long atNanos, Truth truth) {
+        var events = truth.journal();
+        if (events.size() != persisted) {
+            violated(atNanos, "the journal has %d events, but %d were persisted".formatted(events.size(), persisted));
+        }
+        truth.misread().ifPresent(what -> violated(atNanos, what));
+        truth.view().ifPresent(view -> {
+            if (view.sequence() > events.size()) {
+                violated(
+                        atNanos,
+                        "the cluster actor is at sequence number %d, but the journal has %d events"
+                                .formatted(view.sequence(), events.size()));
+                return;
+            }
+            if (view.sequence() < events.size() && atNanos - persistedNanos > CAUGHT_UP_NANOS) {
+                violated(
+                        atNanos,
+                        "the cluster actor has applied %d of %d events, and the last is %d s old"
+                                .formatted(view.sequence(), events.size(), (atNanos - persistedNanos) / 1_000_000_000));
+            }
+            var replayed = replay(atNanos, view.state().name(), events.subList(0, (int) view.sequence()));
+            if (!replayed.equals(view.state())) {
+                violated(
+                        atNanos,
+                        "after %d events the live state is %s, but the replayed state is %s"
+                                .formatted(view.sequence(), view.state(), replayed));
+            }
+        });
+    }
+
+    /** Reads them twice: with the production fold, and without, unless the journal holds both sides of a fork. */
+    private ClusterState replay(long atNanos, ClusterName name, List<ClusterEvent> events) {
+        var replayed = ClusterState.unknown(name);
+        var read = new Chronicle();
+        var complaint = Optional.<String>empty();
+        for (var event : events) {
+            replayed = replayed.evolve(event);
+            if (complaint.isEmpty() && !forks.hasForked()) {
+                read.on(event);
+                complaint = read.complaint(replayed).map(what -> "after %s %s".formatted(event, what));
+            }
+        }
+        complaint.ifPresent(what -> violated(atNanos, what));
+        return replayed;
+    }
+
+    private void violated(long atNanos, String what) {
+        verdicts.violated(Invariant.REPLAY_IS_LIVE_STATE, atNanos, what);
+    }
+}

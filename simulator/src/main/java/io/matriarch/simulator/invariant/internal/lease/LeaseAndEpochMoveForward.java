@@ -1,0 +1,140 @@
+package io.matriarch.simulator.invariant.internal.lease;
+
+import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.PromotionStarted;
+import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.ChangeOverlooked;
+import io.matriarch.simulator.history.Happening.EpochRecorded;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.history.Happening.KeyGone;
+import io.matriarch.simulator.history.Happening.KeyTaken;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Revocations;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.Vouches;
+import java.util.Optional;
+
+/**
+ * Lease holder and epoch only move forward: the leader key is taken only when it is nobody's or one's own, or its holder's standbys
+ * were taken away from it, for an epoch above that of every other holder before, never below what etcd has on record; the record
+ * never goes back; revisions never do. Who writes one of the cluster's keys would have noticed a change of any of them. Whoever is to lead is to do so in an epoch that was never taken, whatever the journal knows of that.
+ */
+public final class LeaseAndEpochMoveForward implements Checker {
+
+    private final Scene scene;
+    private final Vouches vouches;
+    private final Revocations revocations;
+    private final Verdicts verdicts;
+    private String lastHolder = "";
+    private Epoch lastEpoch = Epoch.NONE;
+    private long lastRevision;
+
+    public LeaseAndEpochMoveForward(Scene scene, Vouches vouches, Revocations revocations, Verdicts verdicts) {
+        this.scene = scene;
+        this.vouches = vouches;
+        this.revocations = revocations;
+        this.verdicts = verdicts;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof KeyTaken taken) {
+            onTaken(atNanos, taken);
+        } else if (happening instanceof EpochRecorded(var epoch, var by, var revision)) {
+            if (epoch.isBefore(scene.recorded())) {
+                violated(atNanos, "%s recorded epoch %s after epoch %s".formatted(by, epoch, scene.recorded()));
+            }
+            see(atNanos, revision);
+        } else if (happening instanceof ChangeOverlooked(var written, var changed)) {
+            violated(
+                    atNanos,
+                    "the etcd transaction that writes %s would succeed even if %s had changed"
+                            .formatted(written, changed));
+        } else if (happening instanceof KeyGone gone) {
+            see(atNanos, gone.revision());
+        } else if (happening instanceof EventPersisted persisted) {
+            begun(persisted.event()).ifPresent(epoch -> onBegun(atNanos, epoch));
+        }
+    }
+
+    /** Only the failover that a revocation leads to has the epoch of the change before it. */
+    private void onBegun(long atNanos, Epoch epoch) {
+        if (!scene.recorded().isBefore(epoch)) {
+            violated(
+                    atNanos,
+                    "a leader is assigned in epoch %s, but epoch %s is already recorded"
+                            .formatted(epoch, scene.recorded()));
+        }
+        // After a fork only one of two decisions for an epoch is stored in etcd: DecisionsReachTheJournal checks that.
+        scene.journal()
+                .filter(_ -> !scene.forks().hasForked())
+                .filter(state -> !state.epoch().isBefore(epoch))
+                .filter(state -> state.change()
+                        .filter(change -> change instanceof LeadershipChange.Revocation
+                                && change.epoch().equals(epoch))
+                        .isEmpty())
+                .ifPresent(state -> violated(
+                        atNanos,
+                        "a leader change starts in epoch %s, but the journal is at epoch %s"
+                                .formatted(epoch, state.epoch())));
+    }
+
+    /** The epoch of a change of leaders that begins. */
+    private static Optional<Epoch> begun(ClusterEvent event) {
+        return switch (event) {
+            case BootstrapStarted started -> Optional.of(started.epoch());
+            case FailoverStarted started -> Optional.of(started.epoch());
+            case RevocationStarted started -> Optional.of(started.epoch());
+            case SwitchoverStarted started -> Optional.of(started.epoch());
+            case PromotionStarted started -> Optional.of(started.epoch());
+            default -> Optional.empty();
+        };
+    }
+
+    private void onTaken(long atNanos, KeyTaken taken) {
+        vouches.leader(atNanos)
+                .filter(holder -> !holder.value().equals(taken.holder()))
+                // Who has held the key since before a promotion is a standby leader, and needs no fencing.
+                .filter(holder -> !lastEpoch.isBefore(scene.promotedIn()) || scene.isWritable(holder))
+                .ifPresent(other -> revocations
+                        .objection(other, taken.epoch())
+                        .ifPresent(why -> violated(
+                                atNanos,
+                                "%s acquired the leader key while %s was primary: %s"
+                                        .formatted(taken.holder(), other, why))));
+        var again = taken.holder().equals(lastHolder);
+        if (taken.epoch().isBefore(lastEpoch) || (!again && taken.epoch().equals(lastEpoch))) {
+            violated(
+                    atNanos,
+                    "%s acquired the leader key for epoch %s after %s held it for epoch %s"
+                            .formatted(taken.holder(), taken.epoch(), lastHolder, lastEpoch));
+        } else if (taken.epoch().isBefore(scene.recorded())) {
+            violated(
+                    atNanos,
+                    "%s acquired the leader key for epoch %s, but epoch %s is already recorded"
+                            .formatted(taken.holder(), taken.epoch(), scene.recorded()));
+        }
+        lastHolder = taken.holder();
+        lastEpoch = taken.epoch();
+        see(atNanos, taken.revision());
+    }
+
+    private void see(long atNanos, long revision) {
+        if (revision < lastRevision) {
+            violated(atNanos, "etcd revision %d follows revision %d".formatted(revision, lastRevision));
+        }
+        lastRevision = revision;
+    }
+
+    private void violated(long atNanos, String what) {
+        verdicts.violated(Invariant.LEASE_AND_EPOCH_MOVE_FORWARD, atNanos, what);
+    }
+}

@@ -1,0 +1,163 @@
+package io.matriarch.simulator.invariant.internal.lease;
+
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.BecameWritable;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.history.Happening.KeyTaken;
+import io.matriarch.simulator.history.Happening.WriteAcknowledged;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Rpo;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.Windows;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * No write is acknowledged on timeline t after one on a later timeline.
+ *
+ * <p>"After" is what a client can know: the write was <em>sent</em> when an acknowledgement on a later timeline had already
+ * <em>arrived</em>. An answer that was on its way meanwhile breaks nothing. In the same way no server may acknowledge once another
+ * has that became writable later, whatever number its timeline has: two servers that were promoted at the same time count alike.
+ *
+ * <p>Where an operator forces a standby to lead that was left behind, timelines are numbered anew from its own.
+ *
+ * <p>Async only: what a server acknowledges in a window that {@link Windows} admits, while another holds the leader key, is counted,
+ * not held against it, nor against the holder. What one acknowledges that somebody has just promoted by hand is nobody's timeline.
+ */
+public final class NoWriteOnAnOldTimeline implements Checker {
+
+    private static final long NOT_YET = Long.MAX_VALUE;
+
+    private final Scene scene;
+    private final Windows windows;
+    private final Verdicts verdicts;
+    private final Rpo rpo;
+    private final Map<InstanceId, Writer> writers = new HashMap<>();
+    private final Set<InstanceId> outOfTurn = new HashSet<>();
+    private long[] firstArrival = new long[8];
+    private int latest;
+    private int order;
+    private @Nullable InstanceId forced;
+
+    /** A server: the how-manieth it was to become writable when it last did, and when its first acknowledgement since arrived. */
+    private static final class Writer {
+        private int order;
+        private long firstArrivalNanos = NOT_YET;
+    }
+
+    private Writer newest = new Writer();
+
+    public NoWriteOnAnOldTimeline(Scene scene, Windows windows, Verdicts verdicts, Rpo rpo) {
+        this.scene = scene;
+        this.windows = windows;
+        this.verdicts = verdicts;
+        this.rpo = rpo;
+        Arrays.fill(firstArrival, NOT_YET);
+    }
+
+    @Override
+    public boolean hearsWrites() {
+        return true;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof WriteAcknowledged write) {
+            onAcknowledged(atNanos, write);
+        } else if (happening instanceof BecameWritable became) {
+            if (isOutOfTurn(became.instance(), atNanos)) {
+                outOfTurn.add(became.instance());
+            } else {
+                begins(became.instance());
+            }
+        } else if (scene.beginsAnotherHistory(happening)) {
+            Arrays.fill(firstArrival, NOT_YET);
+            latest = 0;
+        } else if (happening instanceof KeyTaken taken) {
+            // Somebody had promoted it by hand, and it is to lead all the same.
+            var leader = InstanceId.parse(taken.holder());
+            if (outOfTurn.contains(leader) && scene.isWritable(leader)) {
+                begins(leader);
+            }
+        } else if (happening instanceof EventPersisted persisted
+                && persisted.event() instanceof FailoverStarted started) {
+            forced = started.evidence().stream()
+                            .anyMatch(fact -> fact instanceof Evidence.OrderedByOperator order && order.forced())
+                    ? started.to()
+                    : null;
+        }
+    }
+
+    private void begins(InstanceId instance) {
+        outOfTurn.remove(instance);
+        var writer = writers.computeIfAbsent(instance, _ -> new Writer());
+        writer.order = ++order;
+        writer.firstArrivalNanos = NOT_YET;
+        if (instance.equals(forced)) {
+            Arrays.fill(firstArrival, NOT_YET);
+            latest = 0;
+        }
+    }
+
+    private boolean isOutOfTurn(InstanceId instance, long atNanos) {
+        return windows.isPromotedByHand(instance, atNanos)
+                || (!rpo.isAlwaysQuorum() && windows.isOutOfTurn(instance, atNanos));
+    }
+
+    private void onAcknowledged(long atNanos, WriteAcknowledged write) {
+        var timeline = write.timeline().value();
+        var writer = writers.computeIfAbsent(write.by(), _ -> new Writer());
+        if (timeline < latest && isAfterALaterOne(timeline, write.sentNanos())) {
+            judge(atNanos, write, "after a write on timeline %d".formatted(latest));
+        }
+        if (newest.order > writer.order && newest.firstArrivalNanos <= write.sentNanos()) {
+            judge(atNanos, write, "after another server had started to acknowledge writes");
+        }
+        if (isOutOfTurn(write.by(), atNanos)) {
+            return;
+        }
+        if (timeline >= firstArrival.length) {
+            var size = firstArrival.length;
+            firstArrival = Arrays.copyOf(firstArrival, timeline * 2);
+            Arrays.fill(firstArrival, size, firstArrival.length, NOT_YET);
+        }
+        firstArrival[timeline] = Math.min(firstArrival[timeline], atNanos);
+        latest = Math.max(latest, timeline);
+        writer.firstArrivalNanos = Math.min(writer.firstArrivalNanos, atNanos);
+        if (writer.order >= newest.order) {
+            newest = writer;
+        }
+    }
+
+    private boolean isAfterALaterOne(int timeline, long sentNanos) {
+        for (var later = timeline + 1; later <= latest; later++) {
+            if (firstArrival[later] <= sentNanos) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void judge(long atNanos, WriteAcknowledged write, String what) {
+        var excuse = rpo.isAlwaysQuorum() ? Optional.<String>empty() : windows.lapse(write.by(), atNanos);
+        if (excuse.isPresent()) {
+            verdicts.excused(Invariant.NO_WRITE_ON_AN_OLD_TIMELINE, excuse.get());
+            return;
+        }
+        verdicts.violated(
+                Invariant.NO_WRITE_ON_AN_OLD_TIMELINE,
+                atNanos,
+                "%s acknowledged write %d on timeline %s %s; writable instances: %s"
+                        .formatted(write.by(), write.write(), write.timeline(), what, scene.writable()));
+    }
+}

@@ -1,0 +1,100 @@
+package io.matriarch.simulator.invariant.internal.lease;
+
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.AppealTold;
+import io.matriarch.simulator.history.Happening.Heard;
+import io.matriarch.simulator.history.Happening.KeyTaken;
+import io.matriarch.simulator.history.Happening.PledgeSaved;
+import io.matriarch.simulator.history.Happening.WorkBegun;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A2: nothing is answered or done in an epoch before its pledge is on disk: no report tells of an epoch accepted or held, no key is
+ * taken and no work is begun above what the agent has fsynced. Nor does it say that a work is done, or that it promises to take no leader key,
+ * before that is on disk: its successor would do the one again, and not keep the other.
+ */
+public final class PledgeBeforeAnswer implements Checker {
+
+    private final Scene scene;
+    private final Verdicts verdicts;
+    private final Set<OperationId> writtenDown = new HashSet<>();
+    /** For how long each takes no leader key, by what it has written down. */
+    private final Map<InstanceId, Duration> abstains = new HashMap<>();
+
+    public PledgeBeforeAnswer(Scene scene, Verdicts verdicts) {
+        this.scene = scene;
+        this.verdicts = verdicts;
+    }
+
+    @Override
+    public boolean hearsReports() {
+        return true;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof Heard(var _, var report)) {
+            judge(atNanos, report.instance(), report.accepted(), "reports that it accepted");
+            report.pledged().ifPresent(told -> judge(atNanos, report.instance(), told, "reports that it detached for"));
+            report.heldEpoch()
+                    .ifPresent(
+                            held -> judge(atNanos, report.instance(), held, "reports that it holds the leader key of"));
+            report.outcomes().forEach(outcome -> judge(atNanos, report.instance(), outcome));
+        } else if (happening instanceof PledgeSaved(var instance, var pledge)) {
+            pledge.outcomes().forEach(outcome -> writtenDown.add(outcome.operation()));
+            abstains.put(instance, pledge.abstains().orElse(Duration.ZERO));
+        } else if (happening instanceof AppealTold(var by, var appeal)) {
+            judge(atNanos, by, appeal);
+        } else if (happening instanceof KeyTaken(var holder, var epoch, var _)
+                && scene.isUnderAgent(InstanceId.parse(holder))) {
+            // A takeover promotes nothing, and stores the epoch together with its lease.
+            judge(atNanos, InstanceId.parse(holder), epoch, "acquires the leader key for");
+        } else if (happening instanceof WorkBegun(var instance, var work, var accepted)) {
+            judge(atNanos, instance, accepted, "starts " + work.getClass().getSimpleName() + " in");
+        }
+    }
+
+    /** That something has failed may be told at once: it may be what the disk suffers from. */
+    private void judge(long atNanos, InstanceId instance, AgentReport.Outcome outcome) {
+        if (outcome.failure().isEmpty() && !writtenDown.contains(outcome.operation())) {
+            verdicts.violated(
+                    Invariant.PLEDGE_BEFORE_ANSWER,
+                    atNanos,
+                    "%s reports %s as finished before persisting the outcome".formatted(instance, outcome.operation()));
+        }
+    }
+
+    private void judge(long atNanos, InstanceId by, Appeal appeal) {
+        var promises = !by.equals(appeal.leader());
+        if (promises && abstains.getOrDefault(by, Duration.ZERO).compareTo(appeal.binds()) < 0) {
+            verdicts.violated(
+                    Invariant.PLEDGE_BEFORE_ANSWER,
+                    atNanos,
+                    "%s acknowledges the failsafe request of %s before persisting the acknowledgement"
+                            .formatted(by, appeal.leader()));
+        }
+    }
+
+    private void judge(long atNanos, InstanceId instance, Epoch epoch, String what) {
+        var pledged = scene.pledgedBy(instance);
+        if (pledged.isBefore(epoch)) {
+            verdicts.violated(
+                    Invariant.PLEDGE_BEFORE_ANSWER,
+                    atNanos,
+                    "%s %s epoch %s, but has persisted epoch %s".formatted(instance, what, epoch, pledged));
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.matriarch.simulator.invariant.internal.scene;
+
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.PatroniTags;
+import java.util.Collection;
+import java.util.Optional;
+
+/** What an instance is declared for, by the words of its declaration and not by what the product makes of them. */
+public final class Declared {
+
+    private static final int USUAL_PRIORITY = 1;
+
+    private Declared() {}
+
+    /** Whether it may ever take over. */
+    public static boolean toLead(InstanceSpec spec) {
+        return (spec.role() == DeclaredRole.PRIMARY || spec.role() == DeclaredRole.REPLICA)
+                && tags(spec).filter(PatroniTags::nofailover).isEmpty();
+    }
+
+    /** Whether writes may wait for it. */
+    public static boolean toAcknowledge(InstanceSpec spec) {
+        return spec.role() != DeclaredRole.DELAYED
+                && tags(spec).filter(PatroniTags::nosync).isEmpty();
+    }
+
+    /**
+     * Whether {@code one} takes over rather than {@code other}, which has the same WAL: it is declared with a higher priority, and has applied as
+     * much.
+     */
+    public static boolean isPreferred(
+            InstanceSpec one, PostgresReport itsReport, InstanceSpec other, PostgresReport othersReport) {
+        return priority(one) > priority(other) && replayed(itsReport).isAtLeast(replayed(othersReport));
+    }
+
+    private static int priority(InstanceSpec spec) {
+        return tags(spec).flatMap(PatroniTags::priority).orElse(USUAL_PRIORITY);
+    }
+
+    private static Lsn replayed(PostgresReport report) {
+        return report.replayed().orElse(Lsn.ZERO);
+    }
+
+    private static Optional<PatroniTags> tags(InstanceSpec spec) {
+        return spec.tags().flatMap(InstanceTags::patroni);
+    }
+
+    /** Whether the primary may commit with no standby left. */
+    public static boolean toGoOnAlone(ClusterSettings settings) {
+        return settings.declared(NamedSetting.SYNC_STRICT).equals(Optional.of("false"));
+    }
+
+    public static Optional<Integer> nodeCount(ClusterSettings settings) {
+        return settings.declared(NamedSetting.SYNC_NODE_COUNT).map(Integer::parseInt);
+    }
+
+    /** Whether {@code pg_sync_node_count} of {@code others} are to be synchronous rather than {@code standby}. */
+    public static boolean isOutranked(ClusterState state, InstanceId standby, Collection<InstanceId> others) {
+        return nodeCount(state.settings())
+                .filter(count -> others.stream()
+                                .filter(other -> syncRank(state, other) > syncRank(state, standby))
+                                .count()
+                        >= count)
+                .isPresent();
+    }
+
+    private static int syncRank(ClusterState state, InstanceId id) {
+        var spec = state.instance(id).orElseThrow().spec();
+        return toLead(spec)
+                ? tags(spec)
+                        .flatMap(PatroniTags::others)
+                        .map(all -> all.get("sync_priority"))
+                        .map(Integer::parseInt)
+                        .orElse(USUAL_PRIORITY)
+                : 0;
+    }
+}

@@ -1,0 +1,100 @@
+package io.matriarch.simulator.invariant.internal.scene;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.event.AgentDecisionsImported;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.InstanceJoined;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.history.Happening;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices when journal and decision log have both gone on from the same stored state: an orchestrator without etcd records what it sees while
+ * agents decide. From then on the events of the two are no single sequence, although only one of them was acted on.
+ */
+public final class Forks {
+
+    /** The sequence number of the event with which each member first joined; 0 if the agents have recorded that. */
+    private final Map<InstanceId, Long> joins = new HashMap<>();
+
+    private long lastStored;
+    private long journal;
+    private long agreed;
+    private int unimported;
+    private int copies;
+    private boolean forked;
+    private boolean byAgent;
+    private @Nullable ClusterState recorded;
+
+    /** Takes notice of the history as it is written, before any checker. */
+    public void on(Happening happening) {
+        switch (happening) {
+            case Happening.StateStored stored -> {
+                agreed = stored.sequence();
+                lastStored = stored.sequence();
+            }
+            case Happening.AgentDecided(var _, var entry) -> {
+                byAgent = true;
+                for (var event : entry.events()) {
+                    if (event instanceof InstanceJoined joined) {
+                        joins.put(joined.instance(), 0L);
+                    }
+                }
+                unimported += entry.events().size();
+                forked |= unimported > 0 && journal > agreed;
+            }
+            case Happening.EventPersisted persisted -> {
+                byAgent = false;
+                journal = persisted.sequenceNumber();
+                onPersisted(persisted.event());
+            }
+            default -> {}
+        }
+    }
+
+    private void onPersisted(ClusterEvent event) {
+        if (recorded == null && event instanceof ClusterRegistered registered) {
+            recorded = ClusterState.unknown(registered.cluster());
+        }
+        if (recorded != null) {
+            recorded = recorded.evolve(event);
+        }
+
+        if (event instanceof InstanceJoined joined) {
+            joins.putIfAbsent(joined.instance(), journal);
+        }
+        if (copies > 0) {
+            copies--;
+            unimported--;
+            agreed++;
+        } else if (event instanceof AgentDecisionsImported imported) {
+            copies = imported.events();
+            agreed++;
+        } else {
+            forked |= unimported > 0;
+        }
+    }
+
+    /** Whether the last event was decided by an agent. */
+    public boolean isByAgent() {
+        return byAgent;
+    }
+
+    /** Whether the last event is of an agent that could not know that this member has joined. */
+    public boolean missesJoinOf(InstanceId member) {
+        return byAgent && joins.getOrDefault(member, 0L) > lastStored;
+    }
+
+    public boolean hasForked() {
+        return forked;
+    }
+
+    /** After a fork, the state in the order of the journal, which is not the order in which the events were decided. */
+    public Optional<ClusterState> recorded() {
+        return forked ? Optional.ofNullable(recorded) : Optional.empty();
+    }
+}

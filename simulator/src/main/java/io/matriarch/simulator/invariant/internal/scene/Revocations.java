@@ -1,0 +1,102 @@
+package io.matriarch.simulator.invariant.internal.scene;
+
+import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.KeyTaken;
+import io.matriarch.simulator.history.Happening.StandbysRecorded;
+import io.matriarch.simulator.history.Happening.StreamingBegan;
+import io.matriarch.simulator.history.Happening.StreamingEnded;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Whether a leader has been made unable to acknowledge anything, by the facts: by what etcd has on record of its standbys, what the
+ * standbys have on disk, and from whom they really stream.
+ */
+public final class Revocations {
+
+    private final Scene scene;
+    private final Vouches vouches;
+    private final TreeMap<Epoch, StandbyRecord> records = new TreeMap<>();
+    private final TreeSet<Epoch> taken = new TreeSet<>();
+    private final Map<InstanceId, StreamingBegan> streams = new HashMap<>();
+    private final Set<InstanceId> revoked = new HashSet<>();
+    private Optional<InstanceId> lastHolder = Optional.empty();
+
+    public Revocations(Scene scene, Vouches vouches) {
+        this.scene = scene;
+        this.vouches = vouches;
+    }
+
+    /** Hears before the scene does: who holds the key is who held it until now. */
+    public void on(long atNanos, Happening happening) {
+        switch (happening) {
+            case StandbysRecorded(var record, var _) -> records.put(record.epoch(), record);
+            case StreamingBegan began -> streams.put(began.instance(), began);
+            case StreamingEnded(var instance, var _) -> streams.remove(instance);
+            case KeyTaken(var name, var epoch, var _) -> {
+                var holder = InstanceId.parse(name);
+                vouches.leader(atNanos).filter(old -> !old.equals(holder)).ifPresent(revoked::add);
+                // One that had lost the key, too, may come back and not know that it leads nobody any more.
+                lastHolder.filter(old -> counting(old, epoch).isEmpty()).ifPresent(revoked::add);
+                revoked.remove(holder);
+                lastHolder = Optional.of(holder);
+                taken.add(epoch);
+            }
+            default -> {}
+        }
+    }
+
+    /** Whether another has taken the key while {@code instance} led. */
+    public boolean isRevoked(InstanceId instance) {
+        return revoked.contains(instance);
+    }
+
+    /**
+     * Why {@code old} may still acknowledge writes although {@code epoch} begins; empty when it cannot: because its standbys were taken
+     * away, or because it does not run and has itself pledged to lead no more.
+     */
+    public Optional<String> objection(InstanceId old, Epoch epoch) {
+        var isOut = !scene.writable().contains(old) && !scene.pledgedBy(old).isBefore(epoch);
+        return isOut ? Optional.empty() : counting(old, epoch);
+    }
+
+    /** On whose acknowledgements {@code old} may still count. An older record than of the last epoch that was taken says nothing of who leads there. */
+    private Optional<String> counting(InstanceId old, Epoch epoch) {
+        var before = records.lowerEntry(epoch);
+        if (before == null || !before.getKey().equals(taken.lower(epoch))) {
+            return Optional.of("it has no synchronous standbys");
+        }
+        return before.getValue().inForce().stream()
+                .filter(set -> set.isEmpty()
+                        || takenAway(before.getValue().epoch(), set, old, epoch)
+                                <= set.standbys().size() - set.acknowledgements())
+                .findFirst()
+                .map(set -> "its commits may be acknowledged by %s, of which only %d are detached"
+                        .formatted(set, takenAway(before.getValue().epoch(), set, old, epoch)));
+    }
+
+    /** Who streams again under the name of a later epoch is not counted by {@code old}, which counts those of {@code counted}. */
+    private long takenAway(Epoch counted, StandbySet set, InstanceId old, Epoch epoch) {
+        return set.standbys().stream()
+                .filter(standby -> !scene.pledgedBy(standby).isBefore(epoch))
+                .filter(standby -> !acknowledges(standby, old, counted))
+                .count();
+    }
+
+    private boolean acknowledges(InstanceId standby, InstanceId leader, Epoch epoch) {
+        var stream = streams.get(standby);
+        return stream != null
+                && stream.upstream().equals(leader)
+                && stream.name().equals(StandbyName.of(standby, Optional.of(epoch)));
+    }
+}

@@ -1,0 +1,353 @@
+package io.matriarch.simulator.invariant.internal.scene;
+
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport.ServerRole;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Handover;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.AgentDecisionsImported;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.PromotionStarted;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.UpstreamSpec;
+import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Lineage;
+import io.matriarch.simulator.history.Troubles;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** What whoever has followed the history knows: the ground on which the checkers judge what happens next. */
+public final class Scene {
+
+    /** Before anything was healed, or built. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    private static final long GONE = Long.MAX_VALUE;
+
+    /**
+     * Between the death of a deadman and the next one.
+     *
+     * @param untilNanos {@link #NEVER} while there is none
+     */
+    public record Unwatched(long fromNanos, long untilNanos) {}
+
+    private final Troubles troubles = new Troubles();
+    private final Lineage lineage = new Lineage();
+    private final Forks forks = new Forks();
+    private final Hearsay hearsay = new Hearsay();
+    private final SortedMap<InstanceId, Epoch> pledged = new TreeMap<>();
+    private final SortedMap<InstanceId, Long> agents = new TreeMap<>();
+    private final SortedMap<InstanceId, Unwatched> unwatched = new TreeMap<>();
+    private final Set<InstanceId> writable = new TreeSet<>();
+    private @Nullable ClusterState journal;
+    private @Nullable ClusterState asWritten;
+    private int toImport;
+    private int copies;
+    private Optional<UpstreamSpec> outside = Optional.empty();
+    private Epoch promotedIn = Epoch.NONE;
+    private @Nullable InstanceId holder;
+    private Epoch keyEpoch = Epoch.NONE;
+    private Epoch recorded = Epoch.NONE;
+    private long keyChangedNanos;
+    private long deletedNanos = Long.MIN_VALUE / 2;
+    private @Nullable InstanceId robbed;
+
+    /** From when on the leader key was held, or was not. */
+    private final NavigableMap<Long, Boolean> keyHeld = new TreeMap<>();
+
+    private boolean adopted;
+    private boolean forcing;
+    private Epoch forced = Epoch.NONE;
+    private long builtNanos = NEVER;
+    private long healedNanos = NEVER;
+
+    /** Takes notice, after all checkers have. */
+    public void on(long atNanos, Happening happening) {
+        hearsay.on(atNanos, happening);
+        if (happening instanceof Happening.Heard) {
+            return;
+        }
+        troubles.on(atNanos, happening);
+        lineage.on(happening);
+        if (happening instanceof Happening.BecameWritable became) {
+            writable.add(became.instance());
+        } else if (happening instanceof Happening.CeasedToBeWritable(var instance, var _)) {
+            writable.remove(instance);
+        } else if (happening instanceof Happening.ServerEnded(var instance, var _)) {
+            writable.remove(instance);
+        } else if (happening instanceof Happening.PledgeSaved(var instance, var pledge)) {
+            pledged.put(instance, pledge.accepted());
+        } else if (happening instanceof Happening.AgentStarted(var instance)) {
+            agents.put(instance, atNanos);
+        } else if (happening instanceof Happening.AgentEnded(var instance, var why)) {
+            if (why.equals(Happening.AgentEnded.RELEASED)) {
+                pledged.remove(instance);
+            }
+            agents.put(instance, GONE);
+        } else if (happening instanceof Happening.DeadmanKilled(var instance)) {
+            unwatched.put(instance, new Unwatched(atNanos, NEVER));
+        } else if (happening instanceof Happening.DeadmanReplaced(var instance)) {
+            unwatched.computeIfPresent(instance, (_, since) -> new Unwatched(since.fromNanos(), atNanos));
+        } else if (happening instanceof Happening.KeyTaken(var by, var epoch, var _)) {
+            holder = InstanceId.parse(by);
+            robbed = null;
+            keyEpoch = epoch;
+            recorded = later(recorded, epoch);
+            keyChangedNanos = atNanos;
+            keyHeld.put(atNanos, true);
+        } else if (happening instanceof Happening.KeyGone gone) {
+            if (gone.isByHand()) {
+                deletedNanos = atNanos;
+                robbed = holder;
+            }
+            if (holder != null && gone.holder().equals(holder.value())) {
+                holder = null;
+                keyChangedNanos = atNanos;
+                keyHeld.put(atNanos, false);
+            }
+        } else if (happening instanceof Happening.EpochRecorded(var epoch, var _, var _)) {
+            recorded = later(recorded, epoch);
+        } else if (happening instanceof Happening.EventPersisted persisted) {
+            onPersisted(persisted.event());
+        } else if (happening instanceof Happening.CommandGiven(ClusterCommand.Abort abort)) {
+            forcing = abort.force();
+        } else if (happening instanceof Happening.CommandAnswered(ClusterCommand.Abort _, var _, var _)) {
+            forcing = false;
+        } else if (happening instanceof Happening.Built) {
+            builtNanos = atNanos;
+        } else if (happening instanceof Happening.Healed) {
+            healedNanos = atNanos;
+        }
+    }
+
+    /** Once the journal has all of the agents' decisions, its order counts: an event of an orchestrator may precede them there. */
+    public void followJournal(Happening happening) {
+        if (happening instanceof Happening.AgentDecided(var _, var entry)) {
+            toImport += entry.events().size();
+        } else if (happening instanceof Happening.EventPersisted persisted && journal != null) {
+            var event = persisted.event();
+            asWritten = (asWritten == null ? ClusterState.unknown(journal.name()) : asWritten).evolve(event);
+            if (copies > 0) {
+                toImport--;
+                if (--copies == 0 && toImport == 0) {
+                    journal = asWritten;
+                }
+            } else if (event instanceof AgentDecisionsImported imported) {
+                copies = imported.events();
+            }
+        }
+    }
+
+    private void onPersisted(ClusterEvent event) {
+        if (journal == null && event instanceof ClusterRegistered registered) {
+            journal = ClusterState.unknown(registered.cluster());
+            outside = registered.settings().inside().upstream();
+        } else if (event instanceof PromotionStarted promotion && outside.isPresent()) {
+            outside = Optional.empty();
+            promotedIn = promotion.epoch();
+        }
+        if (journal != null) {
+            // The forced return from a completed rollback takes two epochs: one puts the data back, the next starts
+            // them.
+            var continuesForced = isForced(journal.epoch())
+                    && journal.majorUpgrade()
+                            .filter(upgrade -> upgrade.phase() == UpgradePhase.RESTARTING
+                                    && upgrade.plan().fallback().equals(Optional.of(upgrade.pooler())))
+                            .isPresent();
+            journal = journal.evolve(event);
+            forced = forcing || continuesForced ? journal.epoch() : forced;
+        }
+    }
+
+    private static Epoch later(Epoch one, Epoch other) {
+        return one.isBefore(other) ? other : one;
+    }
+
+    public Troubles troubles() {
+        return troubles;
+    }
+
+    public Lineage lineage() {
+        return lineage;
+    }
+
+    public Forks forks() {
+        return forks;
+    }
+
+    public Hearsay hearsay() {
+        return hearsay;
+    }
+
+    /** The epoch that {@code instance} has pledged on disk. */
+    public Epoch pledgedBy(InstanceId instance) {
+        return pledged.getOrDefault(instance, Epoch.NONE);
+    }
+
+    /** Since when the agent of {@code instance} runs; empty after it has ended. */
+    public Optional<Long> agentSinceNanos(InstanceId instance) {
+        return Optional.of(agents.getOrDefault(instance, Long.MIN_VALUE / 2)).filter(since -> since != GONE);
+    }
+
+    /** When {@code instance} last had no deadman because that was killed. */
+    public Optional<Unwatched> unwatched(InstanceId instance) {
+        return Optional.ofNullable(unwatched.get(instance));
+    }
+
+    public boolean isWritable(InstanceId instance) {
+        return writable.contains(instance);
+    }
+
+    /** Everyone that would acknowledge a write. */
+    public Set<InstanceId> writable() {
+        return writable;
+    }
+
+    /** The state that the journal tells of; empty before the first event. */
+    public Optional<ClusterState> journal() {
+        return Optional.ofNullable(journal);
+    }
+
+    /** The server outside that the leader of a standby cluster follows; empty once it is in the journal that it accepts writes. */
+    public Optional<UpstreamSpec> outside() {
+        return outside;
+    }
+
+    /** The epoch in which what was a standby cluster was first to accept writes; {@link Epoch#NONE} for any other. */
+    public Epoch promotedIn() {
+        return promotedIn;
+    }
+
+    /** Whether a leader says so that it does what it is there for: to accept writes, or to be a standby itself in a standby cluster. */
+    public boolean isServing(AgentReport report) {
+        return outside.isEmpty()
+                ? report.servesWrites()
+                : report.heldEpoch().isPresent()
+                        && report.postgres().state() == ServerState.RUNNING
+                        && report.postgres()
+                                .role()
+                                .filter(ServerRole.STANDBY::equals)
+                                .isPresent();
+    }
+
+    /** Whether {@code instance} holds the leader key. */
+    public boolean isHolder(InstanceId instance) {
+        return holder != null && holder.equals(instance);
+    }
+
+    public Optional<InstanceId> holder() {
+        return Optional.ofNullable(holder);
+    }
+
+    /** The epoch for which the leader key is or was last held. */
+    public Epoch keyEpoch() {
+        return keyEpoch;
+    }
+
+    /** The highest epoch that etcd has on record. */
+    public Epoch recorded() {
+        return recorded;
+    }
+
+    /** When the leader key was last taken, or last went. */
+    public long keyChangedNanos() {
+        return keyChangedNanos;
+    }
+
+    /** Whether it led when somebody deleted the leader key by hand, and nobody has taken that since. */
+    boolean isRobbed(InstanceId instance) {
+        return instance.equals(robbed);
+    }
+
+    /** Whose turn it is: who holds the leader key, or did until somebody deleted it by hand. */
+    Optional<InstanceId> rightful() {
+        return holder().or(() -> Optional.ofNullable(robbed));
+    }
+
+    /** When somebody last deleted the leader key by hand. */
+    long keyDeletedNanos() {
+        return deletedNanos;
+    }
+
+    /** Since when nobody had held the leader key at {@code atNanos}; 0 when somebody did. */
+    public long keyGoneNanos(long atNanos) {
+        var last = keyHeld.floorEntry(atNanos);
+        return last == null || last.getValue() ? 0 : last.getKey();
+    }
+
+    public boolean isBuilt() {
+        return builtNanos != NEVER;
+    }
+
+    /** When all faults were over; {@link #NEVER} before. */
+    public long healedNanos() {
+        return healedNanos;
+    }
+
+    public void beginUnderPatroni() {
+        adopted = true;
+    }
+
+    /** Whether an agent answers for that server: not before it has taken it over, nor after a release. */
+    public boolean isUnderAgent(InstanceId instance) {
+        return !adopted || pledged.containsKey(instance);
+    }
+
+    /** Whether an operator has had the cluster removed. */
+    public boolean isRemoved() {
+        return journal != null && journal.removal().isPresent();
+    }
+
+    /** Whether the orchestrator is to keep an agent running there. */
+    public boolean isSupervised(InstanceId instance) {
+        return journal == null
+                || (journal.lifecycle() != Lifecycle.REMOVED
+                        && journal.instance(instance).isPresent()
+                        && Handover.supervises(journal, instance));
+    }
+
+    /** Whether a major upgrade chooses the primary and its synchronous standbys. */
+    public boolean isOffline() {
+        return journal != null && MajorUpgrade.isOffline(journal);
+    }
+
+    /** Whether {@code happening} puts other data in place, whose timelines are not comparable with those before. */
+    public boolean beginsAnotherHistory(Happening happening) {
+        return happening instanceof Happening.EventPersisted persisted
+                && persisted.event() instanceof MajorUpgradeAdvanced next
+                && next.primary()
+                        .filter(primary ->
+                                !journal().flatMap(ClusterState::system).equals(Optional.of(primary.system())))
+                        .isPresent();
+    }
+
+    /** Whether {@code abort --force} was given and is not answered yet. */
+    public boolean isBeingForced() {
+        return forcing;
+    }
+
+    /** Whether an upgrade, an adoption or a release takes the place of the failover policy. */
+    public boolean isFailoverSuspended() {
+        return isOffline()
+                || (journal != null
+                        && journal.handover().isPresent()
+                        && journal.handsOff().isPresent());
+    }
+
+    /** Whether {@code abort --force} began that epoch. */
+    public boolean isForced(Epoch epoch) {
+        return epoch.equals(forced);
+    }
+}

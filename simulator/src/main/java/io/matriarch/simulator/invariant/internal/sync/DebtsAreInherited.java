@@ -1,0 +1,79 @@
+package io.matriarch.simulator.invariant.internal.sync;
+
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.EpochRecorded;
+import io.matriarch.simulator.history.Happening.StandbysRecorded;
+import io.matriarch.simulator.history.Happening.Told;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a leader acknowledged may be on its successor alone. So the record of the next epoch keeps the sets by which that leader counted (L6 of
+ * docs/quorum.md), unless its successor was told that enough of its own standbys have it all. Whether they do is luck, so the record is judged.
+ */
+public final class DebtsAreInherited implements Checker {
+
+    private final Verdicts verdicts;
+
+    /** For who leads in an epoch, the last one of which its standbys are said to have everything. */
+    private final Map<Epoch, Epoch> settled = new HashMap<>();
+
+    private @Nullable StandbyRecord record;
+    private Epoch recorded = Epoch.NONE;
+    private Epoch before = Epoch.NONE;
+    private String leads = "";
+    private String ledBefore = "";
+
+    public DebtsAreInherited(Verdicts verdicts) {
+        this.verdicts = verdicts;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof Told(var _, var _, ToAgent.Assign(Assignment.Lead lead))) {
+            lead.quorum().flatMap(Assignment.Quorum::held).ifPresent(epoch -> settled.put(lead.epoch(), epoch));
+        } else if (happening instanceof EpochRecorded(var epoch, var by, var _) && !epoch.equals(recorded)) {
+            ledBefore = leads;
+            leads = by;
+            before = recorded;
+            recorded = epoch;
+        } else if (happening instanceof StandbysRecorded(var next, var _)) {
+            if (record != null
+                    && record.epoch().equals(before)
+                    && record.epoch().isBefore(next.epoch())) {
+                judge(atNanos, record, next);
+            }
+            record = next;
+        }
+    }
+
+    private void judge(long atNanos, StandbyRecord last, StandbyRecord next) {
+        var kept = next.inForce();
+        if (!last.epoch().equals(settled.get(next.epoch()))
+                && !kept.contains(StandbySet.NONE)
+                && !last.inForce().stream().allMatch(set -> kept.contains(set) || kept.contains(withPrimary(set)))) {
+            verdicts.violated(
+                    Invariant.LOSS_WITHIN_RPO,
+                    atNanos,
+                    "epoch %s starts with synchronous standbys %s, which are not known to have every commit acknowledged in epoch %s by %s"
+                            .formatted(next.epoch(), kept, last.epoch(), last.inForce()));
+        }
+    }
+
+    /** The last primary has each of its commits too. */
+    private StandbySet withPrimary(StandbySet set) {
+        var servers = new TreeSet<>(set.standbys());
+        return servers.add(InstanceId.parse(ledBefore)) ? new StandbySet(set.acknowledgements() + 1, servers) : set;
+    }
+}

@@ -1,0 +1,128 @@
+package io.matriarch.simulator.invariant.internal.sync;
+
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.Heard;
+import io.matriarch.simulator.history.Happening.ServerEnded;
+import io.matriarch.simulator.history.Happening.StreamingBegan;
+import io.matriarch.simulator.history.Happening.StreamingEnded;
+import io.matriarch.simulator.invariant.Disks;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Rpo;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * In quorum mode a standby that tells of its pledge has been cut off from every leader of an epoch below, tells of all the WAL that it
+ * has, and streams under the name of that epoch, or of a later one, ever after (L3 of docs/quorum.md).
+ */
+public final class PledgedTakeNothing implements Checker {
+
+    private final Scene scene;
+    private final Disks disks;
+    private final Rpo rpo;
+    private final Verdicts verdicts;
+    private final Map<InstanceId, Epoch> told = new HashMap<>();
+    private final Map<InstanceId, String> streams = new HashMap<>();
+    /** The latest epoch under whose name each has streamed. */
+    private final Map<InstanceId, Epoch> latest = new HashMap<>();
+
+    public PledgedTakeNothing(Scene scene, Disks disks, Rpo rpo, Verdicts verdicts) {
+        this.scene = scene;
+        this.disks = disks;
+        this.rpo = rpo;
+        this.verdicts = verdicts;
+    }
+
+    @Override
+    public boolean hearsReports() {
+        return true;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        switch (happening) {
+            case StreamingBegan(var instance, var upstream, var name) -> {
+                streams.put(instance, name);
+                latest.merge(instance, epochOf(name), (before, now) -> before.isBefore(now) ? now : before);
+                onStream(atNanos, instance, upstream, name);
+            }
+            case StreamingEnded(var instance, var _) -> streams.remove(instance);
+            case ServerEnded(var instance, var _) -> streams.remove(instance);
+            case Heard(var _, var report) -> {
+                if (isQuorum()) {
+                    report.pledged().ifPresent(epoch -> onPledge(atNanos, report, epoch));
+                }
+            }
+            default -> {}
+        }
+    }
+
+    private boolean isQuorum() {
+        return scene.journal().filter(ClusterState::isQuorum).isPresent();
+    }
+
+    private void onStream(long atNanos, InstanceId instance, InstanceId upstream, String name) {
+        var pledged = told.get(instance);
+        if (pledged != null
+                && isQuorum()
+                && scene.isUnderAgent(instance)
+                && isCounted(name)
+                && epochOf(name).isBefore(pledged)) {
+            violated(
+                    atNanos,
+                    "%s streams from %s as %s after reporting that it detached for epoch %s"
+                            .formatted(instance, upstream, name, pledged));
+        }
+    }
+
+    private void onPledge(long atNanos, AgentReport report, Epoch epoch) {
+        var instance = report.instance();
+        told.merge(instance, epoch, (before, now) -> before.isBefore(now) ? now : before);
+        var name = streams.get(instance);
+        if (name != null && isCounted(name) && epochOf(name).isBefore(epoch)) {
+            violated(atNanos, "%s has detached for epoch %s, but streams as %s".formatted(instance, epoch, name));
+        }
+        // Once the epoch is somebody's it gets more, and already from whoever is to lead in it; the report may have
+        // been on its way.
+        var getsMore = !scene.keyEpoch().isBefore(epoch)
+                || !latest.getOrDefault(instance, Epoch.NONE).isBefore(epoch);
+        var position = report.postgres().position().orElse(Lsn.ZERO);
+        // pg_upgrade moves the end of WAL of a server that has just reported its old data directory.
+        if (!getsMore
+                && scene.journal()
+                        .flatMap(ClusterState::majorUpgrade)
+                        .filter(upgrade -> report.postgres().isStopped()
+                                && report.postgres().system().equals(Optional.of(upgrade.oldSystem())))
+                        .isEmpty()
+                && !scene.isRemoved()
+                && position.compareTo(disks.end(instance)) < 0) {
+            violated(
+                    atNanos,
+                    "%s detached for epoch %s with WAL up to %s, but now has WAL up to %s"
+                            .formatted(instance, epoch, position, disks.end(instance)));
+        }
+    }
+
+    /** Who streams since before writes were to wait for standbys is counted by nobody. */
+    private boolean isCounted(String name) {
+        return rpo.isAlwaysQuorum() || !epochOf(name).equals(Epoch.NONE);
+    }
+
+    private static Epoch epochOf(String name) {
+        var at = name.indexOf('@');
+        return at < 0 ? Epoch.NONE : new Epoch(Long.parseLong(name.substring(at + 1)));
+    }
+
+    private void violated(long atNanos, String what) {
+        verdicts.violated(Invariant.PLEDGE_BEFORE_ANSWER, atNanos, what);
+    }
+}

@@ -1,0 +1,200 @@
+package io.matriarch.simulator.invariant.internal.sync;
+
+import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.history.Happening.StandbysRecorded;
+import io.matriarch.simulator.history.Happening.StreamingBegan;
+import io.matriarch.simulator.history.Happening.StreamingEnded;
+import io.matriarch.simulator.history.Trouble;
+import io.matriarch.simulator.invariant.Exemption;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.failover.FailoversAreGivenUp;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Declared;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * No failover depends on standbys that may be gone for good, longer than it has to, if nothing disturbs those that are there:
+ * <ul>
+ *   <li>a former set of standbys is struck from the record soon after all of the new one stream;
+ *   <li>who does not stream any more leaves the set, as long as somebody is left who could lead.
+ * </ul>
+ */
+public final class StandbySetsAreLeftBehind implements Checker {
+
+    /** 5 s more than wal_sender_timeout, for which a standby that is gone keeps its WAL sender. */
+    private static final long SOON_NANOS = Duration.ofSeconds(17).toNanos();
+
+    /** Until another orchestrator has taken over and has heard everybody. */
+    private static final long TAKEOVER_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private final Scene scene;
+    private final Verdicts verdicts;
+    private final SortedMap<InstanceId, StreamingBegan> streams = new TreeMap<>();
+    private @Nullable StandbyRecord record;
+    private boolean unsettled;
+    private long sinceNanos;
+    private long changingNanos;
+
+    public StandbySetsAreLeftBehind(Scene scene, Verdicts verdicts) {
+        this.scene = scene;
+        this.verdicts = verdicts;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (unsettled && record != null && atNanos - sinceNanos > SOON_NANOS) {
+            judge(atNanos, record);
+            sinceNanos = atNanos;
+        }
+        if (happening instanceof StandbysRecorded(var recorded, var _)) {
+            record = recorded;
+            stir(atNanos);
+        } else if (happening instanceof StreamingBegan began) {
+            streams.put(began.instance(), began);
+            stir(atNanos);
+        } else if (happening instanceof StreamingEnded(var instance, var _)) {
+            streams.remove(instance);
+            stir(atNanos);
+        } else if (happening instanceof EventPersisted
+                && scene.journal()
+                        .filter(state -> state.change().isPresent()
+                                || state.suspicion().isPresent()
+                                || scene.isFailoverSuspended())
+                        .isPresent()) {
+            changingNanos = atNanos;
+        }
+    }
+
+    private void stir(long atNanos) {
+        sinceNanos = atNanos;
+        unsettled = record != null
+                && (!record.isSettled()
+                        || !streams.keySet().containsAll(record.current().standbys()));
+    }
+
+    private void judge(long atNanos, StandbyRecord record) {
+        var leader = scene.holder().filter(scene::isWritable);
+        if (leader.filter(scene::isSupervised).isEmpty()
+                || scene.isFailoverSuspended()
+                || !record.epoch().equals(scene.keyEpoch())) {
+            return;
+        }
+        if (scene.journal().flatMap(ClusterState::handsOff).isPresent()) {
+            verdicts.excused(Invariant.NO_OPERATION_STUCK, Exemption.HANDS_OFF.reason());
+            return;
+        }
+        if (!record.isSettled()
+                && isFollowedByNobodyElse(record, leader.get())
+                && scene.troubles().felt(atNanos, SOON_NANOS).stream()
+                        .noneMatch(trouble -> disturbs(trouble, record, leader.get()))) {
+            verdicts.violated(
+                    Invariant.NO_OPERATION_STUCK,
+                    atNanos,
+                    "all of %s have streamed from %s for %d s, but a failover still depends on %s"
+                            .formatted(record.current(), leader.get(), SOON_NANOS / 1_000_000_000, record.former()));
+        }
+        missing(record)
+                .filter(_ -> isLedInPeace(atNanos, leader.get()) && isThereAnHeir(atNanos, record))
+                .ifPresent(gone -> verdicts.violated(
+                        Invariant.NO_OPERATION_STUCK,
+                        atNanos,
+                        "%s has not streamed from %s for %d s, but a failover still depends on it"
+                                .formatted(gone, leader.get(), SOON_NANOS / 1_000_000_000)));
+    }
+
+    private Optional<InstanceId> missing(StandbyRecord record) {
+        return record.current().standbys().stream()
+                .filter(id -> !streams.containsKey(id))
+                .findFirst();
+    }
+
+    /** Whether the orchestrator knows of nothing but that somebody is missing, and can say so in etcd. */
+    private boolean isLedInPeace(long atNanos, InstanceId leader) {
+        return atNanos - changingNanos > SOON_NANOS
+                && scene.journal()
+                        .filter(state -> state.isLedBy(leader)
+                                && state.change().isEmpty()
+                                && state.suspicion().isEmpty())
+                        .isPresent()
+                && scene.troubles().felt(atNanos, TAKEOVER_NANOS).stream()
+                        .noneMatch(trouble -> holdsUp(trouble) || trouble.hits(leader));
+    }
+
+    private boolean isThereAnHeir(long atNanos, StandbyRecord record) {
+        var felt = scene.troubles().felt(atNanos, TAKEOVER_NANOS);
+        return record.current().standbys().stream()
+                .filter(id -> streams.containsKey(id) && counts(streams.get(id), record))
+                .filter(id -> felt.stream().noneMatch(trouble -> trouble.hits(id)))
+                .anyMatch(id -> scene.journal()
+                        .flatMap(state -> state.instance(id))
+                        .filter(instance -> Declared.toLead(instance.spec()))
+                        .isPresent());
+    }
+
+    private boolean isFollowedByNobodyElse(StandbyRecord record, InstanceId leader) {
+        var members = record.current().standbys();
+        return !members.isEmpty()
+                && members.stream().allMatch(id -> streams.containsKey(id) && counts(streams.get(id), record))
+                && streams.values().stream()
+                        .filter(stream -> stream.upstream().equals(leader))
+                        .allMatch(stream -> members.contains(stream.instance()));
+    }
+
+    private static boolean counts(StreamingBegan stream, StandbyRecord record) {
+        return stream.name().equals(StandbyName.of(stream.instance(), Optional.of(record.epoch())));
+    }
+
+    private static boolean disturbs(Trouble trouble, StandbyRecord record, InstanceId leader) {
+        return switch (trouble.fault()) {
+            // It is a process of the leader, and has not heard of the new set.
+            case Fault.WalSenderHung _ -> true;
+            case Fault.OnNodes _ ->
+                trouble.hits(leader) || record.current().standbys().stream().anyMatch(trouble::hits);
+            case Fault.EtcdFrozen _,
+                    Fault.EtcdQuorumLost _,
+                    Fault.EtcdAmbiguous _,
+                    Fault.EtcdLeaderChanged _,
+                    Fault.EtcdWatchesLost _,
+                    Fault.LeaderKeyDeleted _,
+                    Fault.LeaderKeyOverwritten _,
+                    Fault.KeysDeleted _,
+                    Fault.NetworkLossy _,
+                    Fault.NetworkSlow _ -> true;
+            case Fault.OrchestratorCrashed _,
+                    Fault.OrchestratorCrashedAfterPersist _,
+                    Fault.TwoOrchestrators _,
+                    Fault.OrchestratorPaused _,
+                    Fault.Unattended _,
+                    Fault.SnapshotStale _,
+                    Fault.JournalDown _,
+                    Fault.JournalSlow _,
+                    Fault.JournalAmbiguous _,
+                    Fault.ClockStepped _,
+                    Fault.Switchover _,
+                    Fault.ForcedFailover _,
+                    Fault.Pause _,
+                    Fault.ParametersChanged _,
+                    Fault.DurabilityChanged _,
+                    Fault.ClusterPromoted _,
+                    Fault.Command _,
+                    Fault.OnUpstream _ -> false;
+        };
+    }
+
+    /** Whether no orchestrator may notice who is missing, or be able to do something about it. */
+    private static boolean holdsUp(Trouble trouble) {
+        return trouble.fault() instanceof Fault.DurabilityChanged || FailoversAreGivenUp.disturbs(trouble);
+    }
+}

@@ -1,0 +1,356 @@
+package io.matriarch.simulator.invariant.internal.sync;
+
+import io.matriarch.agent.ServerWork;
+import io.matriarch.agent.WorkResult;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.ClusterResumed;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HandoverProgressed;
+import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.StandbySetChosen;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.BecameWritable;
+import io.matriarch.simulator.history.Happening.CeasedToBeWritable;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.history.Happening.StandbysRecorded;
+import io.matriarch.simulator.history.Happening.WorkBegun;
+import io.matriarch.simulator.history.Happening.WorkEnded;
+import io.matriarch.simulator.history.Happening.WriteAcknowledged;
+import io.matriarch.simulator.invariant.Disks;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.failover.TheMostAdvancedOfThePledgedLeads;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Declared;
+import io.matriarch.simulator.invariant.internal.scene.Rpo;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where writes wait for standbys a failover at any moment loses none: PostgreSQL counts by no set that is not on record (L1 of docs/quorum.md), and
+ * of some set on record so few lack the last acknowledged write that n-k+1 of it have it among them (L2, L4, L6). Judged by what disks
+ * have, so it does not take the failover that would lose something.
+ */
+public final class WhatIsAcknowledgedIsHeld implements Checker {
+
+    private final Scene scene;
+    private final Disks disks;
+    private final Rpo rpo;
+    private final Verdicts verdicts;
+    /** By what PostgreSQL of an instance may be counting, as far as its agent has told it. */
+    private final Map<InstanceId, List<ServerWork.Count>> told = new HashMap<>();
+
+    private final Set<InstanceId> writable = new HashSet<>();
+
+    /** The epochs for which the journal has had the empty set, with {@code pg_sync_strict: false}. */
+    private final Set<Epoch> alone = new HashSet<>();
+
+    private boolean patroniMayRun;
+    private @Nullable StandbyRecord record;
+    private @Nullable WriteAcknowledged last;
+
+    /** Who shall lead by force, though not enough have pledged: what it lacks is lost, and an operator has wanted it so. */
+    private @Nullable InstanceId forced;
+
+    public WhatIsAcknowledgedIsHeld(Scene scene, Disks disks, Rpo rpo, Verdicts verdicts) {
+        this.scene = scene;
+        this.disks = disks;
+        this.rpo = rpo;
+        this.verdicts = verdicts;
+    }
+
+    @Override
+    public boolean hearsWrites() {
+        return true;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof EventPersisted persisted) {
+            noteAlone(persisted.event());
+            if (persisted.event() instanceof HandoverProgressed progress) {
+                patroniMayRun |=
+                        progress.step() == HandoverStep.START_PATRONI || progress.step() == HandoverStep.STOP_AGENTS;
+            } else if (persisted.event() instanceof ClusterRegistered || persisted.event() instanceof ClusterResumed) {
+                patroniMayRun = false;
+            }
+        }
+        switch (happening) {
+            case WriteAcknowledged write -> {
+                if (isLater(write) && !isFromAnAsyncPast(write.by())) {
+                    last = write;
+                    judge(atNanos, "is acknowledged");
+                }
+            }
+            case Happening.WalLost lost
+            when lost.traceless() && last != null && !lost.from().isAtLeast(last.end()) ->
+                // The disk has taken back its acknowledgement. ReadableCommitsSurvive judges what becomes of that
+                // write.
+                last = null;
+            case StandbysRecorded recorded -> onRecord(atNanos, recorded.record());
+            case WorkBegun(var instance, ServerWork.Count count, var _) -> onCount(atNanos, instance, count);
+            case BecameWritable(var instance, var _, var _, var _) -> {
+                writable.add(instance);
+                if (patroniMayRun
+                        && scene.journal()
+                                .filter(state -> state.lifecycle() == Lifecycle.REMOVED)
+                                .isPresent()) {
+                    // After an aborted release Patroni promotes by its own synchronous set.
+                    record = null;
+                    told.clear();
+                }
+                if (instance.equals(forced) || waitsForNobody()) {
+                    // What it lacks is lost: because an operator wanted it so, or within pg_rpo.
+                    last = null;
+                    forced = null;
+                }
+                judgeCounts(atNanos, instance);
+                judgeBeginning(atNanos, instance);
+            }
+            case EventPersisted(var _, var _, var _, FailoverStarted started) ->
+                forced = isForced(started) ? started.to() : null;
+            // A release deletes the record, and with these settings Patroni lowers k by itself.
+            case EventPersisted(var _, var _, var _, HandoverProgressed step)
+            when step.step() == HandoverStep.RESUME_PATRONI
+                    && scene.journal()
+                            .filter(state -> Declared.toGoOnAlone(state.settings())
+                                    || Declared.nodeCount(state.settings()).isPresent())
+                            .isPresent() -> {
+                record = null;
+                told.clear();
+            }
+            // NoLossWithoutConsent judges what becomes of the writes before.
+            case EventPersisted _ when scene.beginsAnotherHistory(happening) -> last = null;
+            case CeasedToBeWritable(var instance, var _) -> writable.remove(instance);
+            case WorkEnded(var instance, ServerWork.Count count, WorkResult.Counted(Outcome.Done _, var _)) ->
+                told.put(instance, new ArrayList<>(List.of(count)));
+            default -> {}
+        }
+    }
+
+    /** Whether writes of whoever leads now, or led before, may have been acknowledged by no standby: then they are lost within {@code pg_rpo}. */
+    private boolean waitsForNobody() {
+        return record == null
+                || record.epoch().isBefore(scene.keyEpoch())
+                || record.inForce().contains(StandbySet.NONE);
+    }
+
+    private void noteAlone(ClusterEvent event) {
+        if (scene.journal()
+                .filter(state -> Declared.toGoOnAlone(state.settings()))
+                .isEmpty()) {
+            return;
+        }
+        if (event instanceof StandbySetChosen chosen && chosen.standbys().isEmpty()) {
+            alone.add(chosen.epoch());
+        } else if (event instanceof MajorUpgradeAdvanced advanced
+                && advanced.primary().isPresent()
+                && scene.journal().orElseThrow().standbys().isEmpty()) {
+            alone.add(advanced.epoch());
+        } else if (event instanceof FailoverStarted started
+                && started.standbys().equals(Optional.of(StandbySet.NONE))
+                && (started.from().equals(Optional.of(started.to()))
+                        || scene.journal().orElseThrow().instances().values().stream()
+                                .noneMatch(other ->
+                                        !other.id().equals(started.to()) && Declared.toAcknowledge(other.spec())))) {
+            alone.add(started.epoch());
+        }
+    }
+
+    private static boolean isForced(FailoverStarted started) {
+        if (started.restored().isPresent()) {
+            return true;
+        }
+        return !TheMostAdvancedOfThePledgedLeads.judges(started)
+                && started.evidence().stream().anyMatch(e -> e instanceof Evidence.OrderedByOperator o && o.forced());
+    }
+
+    /** WAL is a sequence: who has the last has the others. */
+    private boolean isLater(WriteAcknowledged write) {
+        var timelines = last == null ? 1 : write.timeline().compareTo(last.timeline());
+        return timelines > 0 || (timelines == 0 && last != null && write.end().compareTo(last.end()) > 0);
+    }
+
+    /** A former leader that has not noticed yet, and waits for nobody: what it acknowledges is lost within {@code pg_rpo}. */
+    private boolean isFromAnAsyncPast(InstanceId writer) {
+        return !rpo.isAlwaysQuorum()
+                && scene.holder().filter(holder -> !holder.equals(writer)).isPresent()
+                && waitsForNobody(writer);
+    }
+
+    /** PostgreSQL that has been told nothing waits for nobody. */
+    private boolean waitsForNobody(InstanceId instance) {
+        return told.getOrDefault(instance, List.of()).stream()
+                .allMatch(count -> count.standbys().isEmpty());
+    }
+
+    private void judge(long atNanos, String what) {
+        if (record == null || last == null || record.epoch().isBefore(scene.keyEpoch()) || isHeldBy(record.current())) {
+            return;
+        }
+        var sets = record.inForce();
+        if (sets.stream().noneMatch(this::isHeldBy)) {
+            verdicts.violated(
+                    Invariant.LOSS_WITHIN_RPO,
+                    atNanos,
+                    "write %d, ending at %s on timeline %s, %s by %s, but is missing on enough standbys for a failover to lose it; synchronous standbys of epoch %s: %s"
+                            .formatted(
+                                    last.write(), last.end(), last.timeline(), what, last.by(), record.epoch(), sets));
+        }
+    }
+
+    /** Whoever has no data cannot pledge, for it cannot say how far it is. */
+    private boolean isHeldBy(StandbySet set) {
+        var lacking = 0;
+        for (var standby : set.standbys()) {
+            lacking += lacks(standby) ? 1 : 0;
+        }
+        return lacking <= set.standbys().size() - set.acknowledgements();
+    }
+
+    private boolean lacks(InstanceId standby) {
+        return last != null && disks.share(standby, last.by(), last.timeline(), last.end()) == Disks.Share.LESS;
+    }
+
+    private void onRecord(long atNanos, StandbyRecord next) {
+        var before = record;
+        record = next;
+        if (rpo.isAlwaysQuorum()
+                && before != null
+                && next.current().isEmpty()
+                && !before.current().isEmpty()
+                && !scene.isForced(next.epoch())
+                && !alone.contains(next.epoch())) {
+            verdicts.violated(
+                    Invariant.LOSS_WITHIN_RPO,
+                    atNanos,
+                    "the synchronous standby set of epoch %s becomes empty".formatted(next.epoch()));
+        }
+        scene.holder().ifPresent(leader -> judgeCounts(atNanos, leader));
+        judge(atNanos, "was acknowledged");
+    }
+
+    private void onCount(long atNanos, InstanceId instance, ServerWork.Count count) {
+        told.computeIfAbsent(instance, _ -> new ArrayList<>()).add(count);
+        judgeCounts(atNanos, instance);
+    }
+
+    /** A standby may be told beforehand: it counts once it accepts writes. */
+    private void judgeCounts(long atNanos, InstanceId instance) {
+        if (writable.contains(instance)) {
+            var counts = told.getOrDefault(instance, List.of());
+            counts.forEach(count -> judge(atNanos, instance, count));
+            judgeMixture(atNanos, instance, counts);
+        }
+    }
+
+    /**
+     * While some processes have heard of another set and others have not, the least number may be enough, of all standbys together: that has to
+     * be on record, too.
+     */
+    private void judgeMixture(long atNanos, InstanceId instance, List<ServerWork.Count> counts) {
+        var sets = counts.stream()
+                .filter(count -> record != null && record.epoch().equals(count.epoch()))
+                .map(ServerWork.Count::standbys)
+                .distinct()
+                .toList();
+        if (record == null
+                || !rpo.isAlwaysQuorum()
+                || sets.size() < 2
+                || Stream.concat(sets.stream(), record.inForce().stream()).anyMatch(StandbySet::isEmpty)) {
+            return;
+        }
+        var least = sets.stream().mapToInt(StandbySet::acknowledgements).min().orElseThrow();
+        var together = new TreeSet<InstanceId>();
+        sets.forEach(set -> together.addAll(set.standbys()));
+        together.remove(instance);
+        if (record.inForce().stream()
+                .noneMatch(
+                        set -> set.acknowledgements() <= least && set.standbys().containsAll(together))) {
+            verdicts.violated(
+                    Invariant.LOSS_WITHIN_RPO,
+                    atNanos,
+                    "%s changes between the synchronous standby sets %s; during the change any %d of %s may suffice, which etcd does not record: %s"
+                            .formatted(instance, sets, least, together, record));
+        }
+    }
+
+    private void judge(long atNanos, InstanceId instance, ServerWork.Count count) {
+        if (record != null && count.epoch().isBefore(record.epoch())) {
+            return;
+        }
+        // Without an epoch it is an async primary that holds commits: no failover relies on that set.
+        if (isOnRecord(count) || wasDeleted() || count.epoch().equals(Epoch.NONE)) {
+            return;
+        }
+        verdicts.violated(
+                Invariant.LOSS_WITHIN_RPO,
+                atNanos,
+                "%s makes commits of epoch %s wait for %s, a set that etcd does not record"
+                        .formatted(instance, count.epoch(), count.standbys()));
+    }
+
+    /** What somebody has deleted is recorded anew, as after nobody: so nobody goes by what standbys have until that is settled. */
+    private boolean wasDeleted() {
+        return record != null
+                && record.inForce().contains(StandbySet.NONE)
+                && scene.troubles().all().stream().anyMatch(trouble -> trouble.fault() instanceof Fault.KeysDeleted);
+    }
+
+    /** Where nothing was ever recorded for an epoch, its leader waits for nobody: that is durability mode async. */
+    private boolean isOnRecord(ServerWork.Count count) {
+        if (record != null && record.epoch().equals(count.epoch())) {
+            return record.inForce().contains(count.standbys());
+        }
+        return !rpo.isAlwaysQuorum() && count.standbys().isEmpty();
+    }
+
+    /**
+     * Whoever comes to lead counts by what is on record from its first write. One that was being started for an earlier epoch goes on for a
+     * moment as it did then: by a set that the record has to have among the former ones.
+     */
+    private void judgeBeginning(long atNanos, InstanceId leader) {
+        if (record == null
+                || record.current().isEmpty()
+                || !scene.isHolder(leader)
+                || !record.epoch().equals(scene.keyEpoch())) {
+            return;
+        }
+        if (record.current().standbys().contains(leader)) {
+            verdicts.violated(
+                    Invariant.LOSS_WITHIN_RPO,
+                    atNanos,
+                    "%s is listed as its own synchronous standby: commits wait for %s"
+                            .formatted(leader, record.current()));
+        }
+        var epoch = record.epoch();
+        var inForce = record.inForce();
+        if (!(inForce.contains(StandbySet.NONE) && waitsForNobody(leader))
+                && told.getOrDefault(leader, List.of()).stream()
+                        .noneMatch(count -> count.epoch().equals(epoch) || inForce.contains(count.standbys()))) {
+            verdicts.violated(
+                    Invariant.LOSS_WITHIN_RPO,
+                    atNanos,
+                    "%s accepts writes in epoch %s before synchronous_standby_names is set".formatted(leader, epoch));
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.matriarch.simulator.invariant.internal.wal;
+
+import io.matriarch.agent.ServerWork;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.BecameWritable;
+import io.matriarch.simulator.history.Happening.DataReplaced;
+import io.matriarch.simulator.history.Happening.FaultBegan;
+import io.matriarch.simulator.history.Happening.ForksMixed;
+import io.matriarch.simulator.history.Happening.LeftoverDeleted;
+import io.matriarch.simulator.history.Happening.StreamingBegan;
+import io.matriarch.simulator.history.Happening.WalDiscarded;
+import io.matriarch.simulator.history.Happening.WorkBegun;
+import io.matriarch.simulator.history.Happening.WorkEnded;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A4: data is deleted only once its replacement streams, and diverged WAL is kept: whatever replaces a data directory that was in
+ * use leaves the old one beside it; that is deleted only once the new one has streamed; and a rewind puts what it takes out of the WAL
+ * into quarantine; and no standby receives what does not continue its own WAL. Deleting data that an operator wants deleted is another
+ * matter. And once a cluster has a database nobody makes an empty one in its place, or takes what another cluster has left there for it.
+ */
+public final class DataIsNeverDeletedUnreplaced implements Checker {
+
+    private final Scene scene;
+    private final Verdicts verdicts;
+    private final Set<InstanceId> used = new TreeSet<>();
+    private final Set<InstanceId> rewinding = new TreeSet<>();
+    /** An order to delete is carried out even if the removal is aborted a moment later. */
+    private final Set<InstanceId> ordered = new TreeSet<>();
+
+    public DataIsNeverDeletedUnreplaced(Scene scene, Verdicts verdicts) {
+        this.scene = scene;
+        this.verdicts = verdicts;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof BecameWritable became) {
+            used.add(became.instance());
+            if (hasAnothers(became.instance(), atNanos)) {
+                violated(
+                        atNanos,
+                        "%s accepts writes on the data directory of another cluster".formatted(became.instance()));
+            }
+        } else if (happening instanceof StreamingBegan(var instance, var _, var _)) {
+            used.add(instance);
+        } else if (happening instanceof DataReplaced(var instance, var how, var keptOld)) {
+            var wasOrdered = ordered.remove(instance);
+            var lost = used.remove(instance) && !keptOld && !wasOrdered && !isToBeDeleted(instance);
+            if (hasAnothers(instance, atNanos)) {
+                violated(atNanos, "%s replaces the data directory of another cluster: %s".formatted(instance, how));
+            }
+            if (lost) {
+                violated(
+                        atNanos,
+                        "the data directory of %s was deleted without a replacement: %s".formatted(instance, how));
+            }
+        } else if (happening instanceof LeftoverDeleted(var instance, var replacementStreams)) {
+            // A stream may end while files are being deleted; what counts is that the copy has proven itself.
+            if (!replacementStreams && !used.contains(instance)) {
+                violated(
+                        atNanos,
+                        "%s deletes its old data directory before the new one has streamed".formatted(instance));
+            }
+        } else if (happening instanceof WalDiscarded discarded) {
+            if (rewinding.contains(discarded.instance()) && !discarded.quarantined()) {
+                violated(
+                        atNanos,
+                        "the rewind of %s discards WAL from %s to %s"
+                                .formatted(discarded.instance(), discarded.from(), discarded.to()));
+            }
+        } else if (happening instanceof ForksMixed(var instance, var upstream, var timeline)) {
+            violated(
+                    atNanos,
+                    "%s overwrites its WAL with that of %s, although their timelines numbered %s have different histories"
+                            .formatted(instance, upstream, timeline));
+        } else if (happening instanceof Happening.Told(var _, var instance, ToAgent.Perform task)
+                && task.work() == ToAgent.Work.DELETE_DATA
+                && isToBeDeleted(instance)) {
+            ordered.add(instance);
+        } else if (happening instanceof FaultBegan fault) {
+            used.removeIf(fault::takesDataOf);
+        } else if (happening instanceof WorkBegun(var instance, ServerWork.Initialize _, var _)) {
+            if (scene.journal().flatMap(ClusterState::system).isPresent()) {
+                violated(atNanos, "%s runs initdb although the cluster already has data".formatted(instance));
+            }
+        } else if (happening instanceof WorkBegun(var instance, ServerWork.Rewind _, var _)) {
+            rewinding.add(instance);
+        } else if (happening instanceof WorkEnded(var instance, ServerWork.Rewind _, var _)) {
+            rewinding.remove(instance);
+        }
+    }
+
+    private boolean hasAnothers(InstanceId instance, long atNanos) {
+        return scene.troubles().all().stream()
+                .anyMatch(trouble -> trouble.fault() instanceof Fault.VolumeSwapped
+                        && trouble.hits(instance)
+                        && trouble.endedNanos() > atNanos);
+    }
+
+    private boolean isToBeDeleted(InstanceId instance) {
+        return scene.journal()
+                .filter(state ->
+                        state.removal().filter(removal -> removal.deleteData()).isPresent()
+                                || state.instance(instance)
+                                        .flatMap(known -> known.task())
+                                        .filter(task -> task.kind() == TaskKind.REMOVE_WITH_DATA)
+                                        .isPresent())
+                .isPresent();
+    }
+
+    private void violated(long atNanos, String what) {
+        verdicts.violated(Invariant.DATA_IS_NEVER_DELETED_UNREPLACED, atNanos, what);
+    }
+}

@@ -1,0 +1,55 @@
+package io.matriarch.simulator.invariant.internal.wal;
+
+import io.matriarch.agent.WorkResult;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.Heard;
+import io.matriarch.simulator.history.Happening.WorkEnded;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What an agent says of where the WAL of a server ends that does not run is what it has found on disk. Whoever takes over is measured by
+ * it: one that has less, and is held for one that has all, loses the rest.
+ */
+public final class EndOfWalIsWhatWasFound implements Checker {
+
+    private final Verdicts verdicts;
+
+    /** All that was ever found: a report may come late. */
+    private final Map<InstanceId, Set<Lsn>> found = new HashMap<>();
+
+    public EndOfWalIsWhatWasFound(Verdicts verdicts) {
+        this.verdicts = verdicts;
+    }
+
+    @Override
+    public boolean hearsReports() {
+        return true;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof WorkEnded(var instance, var _, WorkResult.EndOfWal(var position))) {
+            position.ifPresent(
+                    end -> found.computeIfAbsent(instance, _ -> new HashSet<>()).add(end));
+        } else if (happening instanceof Heard(var _, var report)
+                && report.postgres().isStopped()) {
+            report.postgres()
+                    .position()
+                    .filter(end ->
+                            !found.getOrDefault(report.instance(), Set.of()).contains(end))
+                    .ifPresent(end -> verdicts.violated(
+                            Invariant.LOSS_WITHIN_RPO,
+                            atNanos,
+                            "%s reports that its WAL ends at %s, which differs from the WAL on its disk"
+                                    .formatted(report.instance(), end)));
+        }
+    }
+}

@@ -1,0 +1,287 @@
+package io.matriarch.simulator.invariant.internal.wal;
+
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.BecameWritable;
+import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.history.Happening.KeyTaken;
+import io.matriarch.simulator.history.Happening.Told;
+import io.matriarch.simulator.history.Happening.WriteAcknowledged;
+import io.matriarch.simulator.invariant.Exemption;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.Truth;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Revocations;
+import io.matriarch.simulator.invariant.internal.scene.Rpo;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.Windows;
+import io.matriarch.simulator.sla.Loss;
+import io.matriarch.simulator.sla.Losses;
+import io.matriarch.simulator.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Acknowledged bytes lost {@code <= pg_rpo}. A failover may lose up to {@code pg_rpo}. Beyond that it may lose what is
+ * written between two checks of the replication lag, at most the WAL acknowledged in the old primary's busiest half second, and only
+ * if the excess was not known at the decision: that is an {@link Exemption}, and is shown as loss. What the old primary
+ * acknowledged after its successor had been chosen counts against {@code pg_rpo} alone, and where it was held for fenced, nothing of that may be lost at all, unless it came
+ * back out of etcd's reach before anybody was told of the successor. A
+ * switchover, a restart and whatever else nobody decided may lose nothing: a decision counts once, for the moment at which who was
+ * chosen becomes writable. Out of scope, and named in the loss: what an operator forced, what was acknowledged in a window that
+ * {@link Windows} admits, and a candidate whose own disk lost WAL with its power after it had been chosen.
+ */
+public final class LossWithinRpo implements Checker {
+
+    /** What somebody had reported so long before a decision may be what it was decided on. */
+    private static final long REPORT_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /** An async primary checks its lag every 250 ms; the documented remainder beyond {@code pg_rpo} is what it writes in this time. */
+    private static final Duration BETWEEN_TWO_CHECKS = Duration.ofMillis(500);
+
+    private final Scene scene;
+    private final Windows windows;
+    private final Revocations revocations;
+    private final Verdicts verdicts;
+    private final Rpo rpo;
+    private final Losses losses;
+    private final Map<InstanceId, Decided> pending = new HashMap<>();
+    private final Map<Long, Decided> carriedOut = new HashMap<>();
+    private final Map<String, Long> keysTaken = new HashMap<>();
+
+    /** Who has accepted writes anew and could not tell etcd of it: when an orchestrator dies before it says that another shall lead, nobody knows. */
+    private final Map<InstanceId, Long> backUnnoticed = new HashMap<>();
+
+    /** When those who were chosen were first told to lead. */
+    private final Map<InstanceId, Long> toldToLead = new HashMap<>();
+
+    /** Whom somebody has promoted by hand: they count from when they lead, if they come to that. */
+    private final Map<InstanceId, BecameWritable> byHand = new HashMap<>();
+
+    private final List<Happening.WalLost> lostByDisks = new ArrayList<>();
+    private final List<Loss> all = new ArrayList<>();
+
+    /**
+     * Who shall lead next.
+     *
+     * @param mayLoseBytes how much of what was known
+     * @param fenced the old leader, when it was held for unable to write
+     * @param known the most WAL that anybody was known to have
+     */
+    private record Decided(long atNanos, long mayLoseBytes, boolean forced, Optional<InstanceId> fenced, Lsn known) {}
+
+    public LossWithinRpo(Scene scene, Windows windows, Revocations revocations, Verdicts verdicts, Rpo rpo) {
+        this.scene = scene;
+        this.windows = windows;
+        this.revocations = revocations;
+        this.verdicts = verdicts;
+        this.rpo = rpo;
+        this.losses = new Losses(scene.lineage());
+    }
+
+    @Override
+    public boolean hearsWrites() {
+        return true;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        losses.on(atNanos, happening);
+        if (happening instanceof WriteAcknowledged write) {
+            losses.acknowledged(atNanos, write, window(atNanos, write));
+        } else if (happening instanceof KeyTaken(var holder, var _, var _)) {
+            keysTaken.put(holder, atNanos);
+            Optional.ofNullable(byHand.remove(InstanceId.parse(holder)))
+                    .filter(became -> scene.isWritable(became.instance()))
+                    .ifPresent(became -> leads(atNanos, became));
+        } else if (happening instanceof Told(var _, var instance, ToAgent.Assign(Assignment.Lead _))) {
+            toldToLead.putIfAbsent(instance, atNanos);
+        } else if (happening instanceof Happening.WalLost lost && lost.traceless()) {
+            lostByDisks.add(lost);
+        } else if (happening instanceof EventPersisted persisted) {
+            onEvent(atNanos, persisted.writer(), persisted.event());
+        }
+    }
+
+    /** Who holds the key needs no window, and quorum mode has none. */
+    private String window(long atNanos, WriteAcknowledged write) {
+        return scene.isHolder(write.by()) || rpo.isAlwaysQuorum()
+                ? ""
+                : windows.lapse(write.by(), atNanos).orElse("");
+    }
+
+    /** {@code became} has happened, and the scene knows of it. */
+    public void after(long atNanos, BecameWritable became) {
+        if (windows.isKeptFromEtcd(became.instance(), atNanos)) {
+            backUnnoticed.put(became.instance(), atNanos);
+        }
+        // Whose standbys were taken away acknowledges nothing, also when the key of its successor was deleted by hand.
+        var outOfTurn = rpo.isAlwaysQuorum()
+                ? revocations.isRevoked(became.instance()) && !scene.isHolder(became.instance())
+                : windows.isOutOfTurn(became.instance(), atNanos);
+        if (windows.isPromotedByHand(became.instance(), atNanos)) {
+            byHand.put(became.instance(), became);
+        } else if (!outOfTurn) {
+            leads(atNanos, became);
+        }
+    }
+
+    private void leads(long atNanos, BecameWritable became) {
+        losses.became(atNanos, became);
+        var decided = pending.remove(became.instance());
+        if (decided != null) {
+            carriedOut.put(atNanos, decided);
+        }
+    }
+
+    private void onEvent(long atNanos, String writer, ClusterEvent event) {
+        if (event instanceof FailoverStarted e) {
+            toldToLead.remove(e.to());
+            var forced = e.evidence().stream().anyMatch(x -> x instanceof Evidence.OrderedByOperator o && o.forced());
+            pending.put(e.to(), new Decided(atNanos, rpo.bytes(), forced, fenced(e), known(writer, atNanos, e)));
+        } else if (event instanceof SwitchoverStarted e) {
+            pending.put(e.to(), new Decided(atNanos, 0, false, Optional.empty(), new Lsn(-1)));
+        }
+    }
+
+    /** Of a leader that was stopped, or silent and without its lease; one that is told to stop may write until it hears that. */
+    private static Optional<InstanceId> fenced(FailoverStarted started) {
+        var fenced = started.evidence().stream()
+                .anyMatch(x -> x instanceof Evidence.AgentUnreachable || x instanceof Evidence.PostgresStopped);
+        return started.from().filter(_ -> fenced);
+    }
+
+    private Lsn known(String writer, long atNanos, FailoverStarted event) {
+        var decided = Duration.between(VirtualTime.START, event.at()).toNanos();
+        var most = Lsn.ZERO;
+        for (var orchestrator : scene.hearsay().orchestratorsOf(writer)) {
+            for (var word : scene.hearsay()
+                    .known(orchestrator, Math.min(atNanos, decided))
+                    .values()) {
+                var leader = event.from().equals(Optional.of(word.report().instance()));
+                most = most.max(Optional.of(word.report().postgres())
+                        .flatMap(PostgresReport::position)
+                        .orElseGet(() -> leader
+                                ? scene.hearsay()
+                                        .lastEnd(orchestrator, word.report().instance())
+                                : Lsn.ZERO));
+            }
+        }
+        return most;
+    }
+
+    @Override
+    public void end(long atNanos, Truth truth) {
+        for (var gone : losses.count()) {
+            judge(gone, Optional.ofNullable(carriedOut.get(gone.atNanos())));
+        }
+    }
+
+    private void judge(Losses.Gone gone, Optional<Decided> decided) {
+        var mayLose = decided.map(Decided::mayLoseBytes).orElse(0L);
+        var late = decided.filter(d -> d.atNanos() < gone.lastSentNanos()).isPresent();
+        var knownLost = decided.filter(_ -> !late)
+                .map(d -> least(d.known(), gone.lastEnd()).bytesAheadOf(gone.forkedAt()))
+                .orElse(gone.bytes());
+        var excluded = exclusion(gone, decided);
+        if (excluded.isEmpty()
+                && late
+                && decided.filter(d -> isHeldForFenced(d, gone)).isPresent()) {
+            verdicts.violated(
+                    Invariant.LOSS_WITHIN_RPO,
+                    gone.atNanos(),
+                    "%s was not fenced: it acknowledged writes after its successor was chosen, and they are lost when %s becomes writable"
+                            .formatted(gone.from(), gone.to()));
+        } else if (excluded.isEmpty() && gone.bytes() > mayLose) {
+            var remainder =
+                    mayLose == 0 || knownLost > mayLose ? 0 : losses.mostAcknowledgedWithin(BETWEEN_TWO_CHECKS, gone);
+            if (gone.bytes() - mayLose <= remainder) {
+                excluded = Optional.of(Exemption.WRITTEN_BETWEEN_TWO_CHECKS.reason());
+            } else if (remainder > 0 && windows.isLagUnchecked(gone.from(), gone.lastSentNanos())) {
+                excluded = Optional.of(Exemption.LAG_NOT_CHECKED.reason());
+            } else {
+                verdicts.violated(
+                        Invariant.LOSS_WITHIN_RPO,
+                        gone.atNanos(),
+                        "%d acknowledged writes of %s (%d bytes) are lost when %s becomes writable; the limit is %d bytes%s"
+                                .formatted(
+                                        gone.writes(),
+                                        gone.from(),
+                                        gone.bytes(),
+                                        gone.to(),
+                                        mayLose,
+                                        remainder == 0
+                                                ? ""
+                                                : ", plus %d written between two lag checks".formatted(remainder)));
+            }
+        }
+        if (excluded.isEmpty() && rpo.isRaised()) {
+            excluded = Optional.of(Exemption.ASYNC_DECLARED.reason());
+        }
+        all.add(new Loss(cause(gone.atNanos()), gone.atNanos(), gone.bytes(), gone.writes(), excluded));
+    }
+
+    /** Unless it has taken the key anew since, or come back where it is: then it may write until it is told of the other. */
+    private boolean isHeldForFenced(Decided decided, Losses.Gone gone) {
+        var old = gone.from();
+        var back = backUnnoticed.getOrDefault(old, 0L);
+        return decided.fenced().filter(old::equals).isPresent()
+                && keysTaken.getOrDefault(old.value(), 0L) <= decided.atNanos()
+                && (back <= decided.atNanos() || toldToLead.getOrDefault(gone.to(), Long.MAX_VALUE) <= back);
+    }
+
+    private static Lsn least(Lsn one, Lsn other) {
+        return one.isAtLeast(other) ? other : one;
+    }
+
+    private Optional<String> exclusion(Losses.Gone gone, Optional<Decided> decided) {
+        if (decided.filter(Decided::forced).isPresent()) {
+            return Optional.of(Exemption.FORCED_FAILOVER.reason());
+        }
+        if (gone.window().isPresent()) {
+            return gone.window();
+        }
+        // ReadableCommitsSurvive judges whether that could have been noticed.
+        if (rpo.isAlwaysQuorum()
+                && lostByDisks.stream()
+                        .anyMatch(lost -> !lost.from().isAtLeast(gone.lastEnd())
+                                && !gone.forkedAt().isAtLeast(lost.to()))) {
+            return Optional.of(Exemption.WAL_LOST_WITHOUT_TRACE.reason());
+        }
+        var powerless = decided.isPresent()
+                && scene.troubles().all().stream()
+                        .anyMatch(trouble -> trouble.fault() instanceof Fault.PowerLost
+                                && trouble.hits(gone.to())
+                                && !gone.to().equals(gone.from())
+                                && trouble.beganNanos() <= gone.atNanos()
+                                && trouble.beganNanos() >= decided.get().atNanos() - REPORT_NANOS);
+        return powerless ? Optional.of(Exemption.CANDIDATE_LOST_POWER.reason()) : Optional.empty();
+    }
+
+    private String cause(long atNanos) {
+        var cause = "none";
+        for (var trouble : scene.troubles().all()) {
+            cause = trouble.beganNanos() <= atNanos ? trouble.fault().word() : cause;
+        }
+        return cause;
+    }
+
+    public List<Loss> losses() {
+        return Collections.unmodifiableList(all);
+    }
+}

@@ -1,0 +1,157 @@
+package io.matriarch.simulator.invariant.internal.wal;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HandoverProgressed;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.simulator.fault.FaultKind;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.invariant.Disks;
+import io.matriarch.simulator.invariant.Exemption;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Rpo;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.sla.Loss;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Whoever acknowledges a write has every commit that was acknowledged before, by what its disk holds, also across major upgrades. A rollback may
+ * lose the writes since the upgrade, a restore or a forced promotion any, and an async failover {@code pg_rpo}. Each decision counts for one primary.
+ */
+public final class NoLossWithoutConsent implements Checker {
+    private record Commit(long atNanos, Lsn end, Predicate<InstanceId> readers) {}
+
+    private final Scene scene;
+    private final Disks disks;
+    private final Rpo rpo;
+    private final Verdicts verdicts;
+    private final List<Commit> commits = new ArrayList<>();
+    private final List<Loss> losses = new ArrayList<>();
+    private final Set<InstanceId> unchecked = new TreeSet<>();
+    private long upgradedNanos = Scene.NEVER;
+    private long givenUpFromNanos = Scene.NEVER;
+    private boolean failedOver;
+
+    public NoLossWithoutConsent(Scene scene, Disks disks, Rpo rpo, Verdicts verdicts) {
+        this.scene = scene;
+        this.disks = disks;
+        this.rpo = rpo;
+        this.verdicts = verdicts;
+    }
+
+    @Override
+    public boolean hearsWrites() {
+        return true;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        switch (happening) {
+            case Happening.WriteAcknowledged write -> {
+                if (unchecked.remove(write.by())) {
+                    judge(atNanos, write.by());
+                }
+                commits.add(new Commit(atNanos, write.end(), disks.readers(write.by(), write.timeline(), write.end())));
+            }
+            case Happening.BecameWritable became -> {
+                unchecked.add(became.instance());
+                failedOver |= !scene.isUnderAgent(became.instance());
+            }
+            case Happening.EventPersisted persisted -> onEvent(atNanos, persisted.event());
+            default -> {}
+        }
+    }
+
+    /** A primary that is forced to go on without its standbys has no reason to lose anything. */
+    private boolean isForced(FailoverStarted started) {
+        return !leads(started.to())
+                && started.evidence().stream()
+                        .anyMatch(fact -> fact instanceof Evidence.OrderedByOperator(var forced, var _) && forced);
+    }
+
+    private boolean leads(InstanceId id) {
+        return scene.journal().filter(state -> state.isLedBy(id)).isPresent();
+    }
+
+    private void onEvent(long atNanos, ClusterEvent event) {
+        switch (event) {
+            case FailoverStarted started
+            when started.restored().isPresent() || isForced(started) -> givenUpFromNanos = 0;
+            // A release leaves out its primary.
+            case HandoverProgressed next
+            when next.instance().filter(this::leads).isPresent() -> givenUpFromNanos = 0;
+            case FailoverStarted _ -> failedOver = true;
+            case MajorUpgradeAdvanced next when next.phase() == UpgradePhase.LINKING -> upgradedNanos = atNanos;
+            case MajorUpgradeAdvanced next
+            when next.phase() == UpgradePhase.RESTARTING && isIn(UpgradePhase.ROLLING_BACK) ->
+                givenUpFromNanos = Math.min(givenUpFromNanos, upgradedNanos);
+            // An operator gives up the fallback, and what it has acknowledged.
+            case MajorUpgradeAdvanced next
+            when next.phase() == UpgradePhase.STARTING && next.failure().isPresent() && isIn(UpgradePhase.RESTARTING) ->
+                givenUpFromNanos = Math.min(givenUpFromNanos, upgradedNanos);
+            // The rollback was cancelled.
+            case MajorUpgradeAdvanced next
+            when next.phase() == UpgradePhase.STARTING && givenUpFromNanos == upgradedNanos ->
+                givenUpFromNanos = Scene.NEVER;
+            default -> {}
+        }
+    }
+
+    private boolean isIn(UpgradePhase phase) {
+        return scene.journal()
+                .flatMap(ClusterState::majorUpgrade)
+                .filter(upgrade -> upgrade.phase() == phase)
+                .isPresent();
+    }
+
+    private void judge(long atNanos, InstanceId primary) {
+        var lost = commits.stream()
+                .filter(commit -> !commit.readers().test(primary))
+                .toList();
+        var unasked = lost.stream()
+                .filter(commit -> commit.atNanos() < givenUpFromNanos)
+                .toList();
+        if (bytes(unasked) > (failedOver ? rpo.bytes() : 0)) {
+            verdicts.violated(
+                    Invariant.LOSS_WITHIN_RPO,
+                    atNanos,
+                    "%s acknowledges writes without %d earlier ones that no operator gave up"
+                            .formatted(primary, unasked.size()));
+        }
+        if (!lost.isEmpty()) {
+            losses.add(new Loss(
+                    FaultKind.COMMAND.word(),
+                    atNanos,
+                    bytes(lost),
+                    lost.size(),
+                    Optional.of(Exemption.OPERATOR_DISCARDED_WRITES.reason())
+                            .filter(_ -> unasked.size() < lost.size())));
+            commits.removeIf(commit -> !commit.readers().test(primary));
+        }
+        givenUpFromNanos = Scene.NEVER;
+        failedOver = false;
+    }
+
+    /** From the last byte of the first. */
+    private static long bytes(List<Commit> lost) {
+        return lost.isEmpty()
+                ? 0
+                : 1 + lost.getLast().end().bytesAheadOf(lost.getFirst().end());
+    }
+
+    public List<Loss> losses() {
+        return List.copyOf(losses);
+    }
+}

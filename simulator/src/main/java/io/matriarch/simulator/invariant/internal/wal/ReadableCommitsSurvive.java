@@ -1,0 +1,203 @@
+package io.matriarch.simulator.invariant.internal.wal;
+
+import io.matriarch.agent.ServerWork;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.SwitchoverLeaderStopped;
+import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.invariant.Disks;
+import io.matriarch.simulator.invariant.Exemption;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Rpo;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Where disks lie. In both modes no timeline begins before the position on which its decision relied. In quorum mode no primary acknowledges a
+ * write while it lacks an acknowledged commit that a member can read, and no such member is rewound or cloned, unless an operator forced that.
+ */
+public final class ReadableCommitsSurvive implements Checker {
+    /** From the return of a host until its standby answers, and the primary's crash recovery after it has asked. */
+    private static final Duration BOOT = Duration.ofSeconds(15);
+
+    private final Scene scene;
+    private final Disks disks;
+    private final Rpo rpo;
+    private final Verdicts verdicts;
+    private final List<Commit> acknowledged = new ArrayList<>();
+
+    /** Those that the primary lacks. */
+    private final List<Commit> stranded = new ArrayList<>();
+
+    private final List<Happening.WalLost> untraced = new ArrayList<>();
+    private final Map<InstanceId, Lsn> reported = new TreeMap<>();
+    private final Map<InstanceId, Lsn> reliedOn = new TreeMap<>();
+    private final Set<InstanceId> forced = new TreeSet<>();
+    private boolean enabled;
+    private boolean excused;
+
+    private record Commit(Happening.WriteAcknowledged write, Predicate<InstanceId> readers) {}
+
+    public ReadableCommitsSurvive(Scene scene, Disks disks, Rpo rpo, Verdicts verdicts) {
+        this.scene = scene;
+        this.disks = disks;
+        this.rpo = rpo;
+        this.verdicts = verdicts;
+    }
+
+    public void enable() {
+        enabled = true;
+    }
+
+    @Override
+    public boolean hearsWrites() {
+        return true;
+    }
+
+    @Override
+    public boolean hearsReports() {
+        return true;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (!enabled) {
+            return;
+        }
+        switch (happening) {
+            case Happening.WriteAcknowledged write when rpo.isAlwaysQuorum() -> onWrite(atNanos, write);
+            case Happening.Heard(var _, var report) ->
+                report.postgres().position().ifPresent(end -> reported.merge(report.instance(), end, Lsn::max));
+            case Happening.WalLost lost when lost.traceless() -> untraced.add(lost);
+            case Happening.EventPersisted persisted -> onEvent(persisted.event());
+            case Happening.BecameWritable became -> onWritable(atNanos, became);
+            case Happening.WorkBegun(var instance, ServerWork.Rewind _, var _) -> onRebuild(atNanos, instance);
+            case Happening.WorkBegun(var instance, ServerWork.Clone _, var _) -> onRebuild(atNanos, instance);
+            default -> {}
+        }
+    }
+
+    private void onEvent(ClusterEvent event) {
+        var state = scene.journal().orElse(null);
+        if (event instanceof FailoverStarted started && state != null) {
+            reliedOn.remove(started.to());
+            started.candidates().stream()
+                    .filter(verdict -> verdict.instance().equals(started.to())
+                            && !state.isLedBy(started.to())
+                            && verdict.timeline().equals(state.leader().map(Leadership::timeline)))
+                    .forEach(verdict -> verdict.received().ifPresent(end -> reliedOn.put(started.to(), end)));
+            if (started.evidence().stream()
+                    .anyMatch(fact -> fact instanceof Evidence.OrderedByOperator order && order.forced())) {
+                forced.add(started.to());
+                verdicts.excused(Invariant.CONVERGES_AFTER_HEALING, Exemption.OPERATOR_CHOSE_A_COPY.reason());
+            }
+        } else if (event instanceof SwitchoverLeaderStopped stopped && state != null) {
+            state.change().ifPresent(change -> reliedOn.put(change.subject(), stopped.endOfWal()));
+        }
+    }
+
+    private void onWritable(long atNanos, Happening.BecameWritable became) {
+        var primary = became.instance();
+        var required = reliedOn.remove(primary);
+        if (required != null && !became.forkedAt().isAtLeast(required)) {
+            violated(
+                    atNanos,
+                    "%s is promoted at %s, but the decision relied on %s"
+                            .formatted(primary, became.forkedAt(), required));
+        }
+        stranded.clear();
+        acknowledged.stream().filter(commit -> !commit.readers().test(primary)).forEach(stranded::add);
+        if (stranded.isEmpty()) {
+            forced.remove(primary);
+            return;
+        }
+        var first = stranded.getFirst();
+        var losses = untraced.stream()
+                .filter(lost -> !lost.from().isAtLeast(first.write().end())
+                        && lost.to().isAtLeast(first.write().end()))
+                .toList();
+        var isRestart = first.write().timeline().equals(became.timeline());
+        excused = losses.stream()
+                .anyMatch(lost -> isRestart
+                        ? lost.instance().equals(primary) && readers(first).allMatch(id -> isOutOfReach(id, atNanos))
+                        : isUnreported(lost));
+        if (excused) {
+            verdicts.excused(Invariant.READABLE_COMMITS_SURVIVE, Exemption.WAL_LOST_WITHOUT_TRACE.reason());
+        }
+        // After a restart the standbys can still tell that they have more.
+        if (forced.remove(primary) || (excused && !isRestart)) {
+            acknowledged.removeAll(stranded);
+            stranded.clear();
+        }
+    }
+
+    /** A decider that has just taken over knows no earlier report. */
+    private boolean isUnreported(Happening.WalLost lost) {
+        return lost.from().isAtLeast(reported.getOrDefault(lost.instance(), Lsn.ZERO))
+                || scene.troubles().all().stream().anyMatch(trouble -> trouble.fault() instanceof Fault.Unattended);
+    }
+
+    private boolean isOutOfReach(InstanceId member, long atNanos) {
+        return scene.troubles().all().stream()
+                .anyMatch(trouble -> trouble.hits(member)
+                        && trouble.isFelt(atNanos, BOOT.toNanos())
+                        && (trouble.fault() instanceof Fault.HostCrashed
+                                || trouble.fault() instanceof Fault.PowerLost));
+    }
+
+    private void onWrite(long atNanos, Happening.WriteAcknowledged write) {
+        if (!excused && !stranded.isEmpty()) {
+            var lost = stranded.getFirst();
+            readers(lost)
+                    .filter(_ -> !lost.readers().test(write.by()))
+                    .findFirst()
+                    .ifPresent(reader -> violated(
+                            atNanos,
+                            "%s acknowledges writes without write %d, which was acknowledged and which %s can read"
+                                    .formatted(write.by(), lost.write().write(), reader)));
+        }
+        acknowledged.add(new Commit(write, disks.readers(write.by(), write.timeline(), write.end())));
+    }
+
+    private void onRebuild(long atNanos, InstanceId member) {
+        var isOrdered = scene.journal()
+                .flatMap(state -> state.instance(member))
+                .flatMap(InstanceState::task)
+                .filter(task -> task.kind() == TaskKind.REINIT)
+                .isPresent();
+        stranded.stream()
+                .filter(commit -> !isOrdered && commit.readers().test(member))
+                .findFirst()
+                .ifPresent(lost -> violated(
+                        atNanos,
+                        "%s is rewound or cloned although it can read write %d, which was acknowledged and which the primary lacks"
+                                .formatted(member, lost.write().write())));
+    }
+
+    private Stream<InstanceId> readers(Commit commit) {
+        return scene.journal().stream()
+                .flatMap(state -> state.instances().keySet().stream())
+                .filter(commit.readers());
+    }
+
+    private void violated(long atNanos, String what) {
+        verdicts.violated(Invariant.READABLE_COMMITS_SURVIVE, atNanos, what);
+    }
+}

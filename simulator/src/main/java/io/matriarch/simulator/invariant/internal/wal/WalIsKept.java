@@ -1,0 +1,76 @@
+package io.matriarch.simulator.invariant.internal.wal;
+
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Happening.BecameWritable;
+import io.matriarch.simulator.history.Happening.CeasedToBeWritable;
+import io.matriarch.simulator.history.Happening.WalKept;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Soon after a server has begun to accept writes it keeps WAL for every other member, also for those that are away: who comes back
+ * to a leader that has not done so may have to copy everything.
+ */
+public final class WalIsKept implements Checker {
+
+    private static final long SOON_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private final Scene scene;
+    private final Verdicts verdicts;
+    private @Nullable InstanceId primary;
+    private long judgedNanos;
+
+    public WalIsKept(Scene scene, Verdicts verdicts) {
+        this.scene = scene;
+        this.verdicts = verdicts;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (primary != null && atNanos >= judgedNanos) {
+            judge(atNanos, primary);
+        }
+        if (happening instanceof BecameWritable became) {
+            primary = became.instance();
+            judgedNanos = atNanos + SOON_NANOS;
+        } else if (happening instanceof CeasedToBeWritable(var instance, var _) && instance.equals(primary)) {
+            primary = null;
+        } else if (happening instanceof WalKept(var instance, var slots)
+                && instance.equals(primary)
+                && isForAllOthers(slots, instance)) {
+            primary = null;
+        }
+    }
+
+    /** Of those that are declared to stream from another, that other sees to it. */
+    private boolean isForAllOthers(List<String> slots, InstanceId leader) {
+        return scene.journal().stream()
+                .flatMap(state -> state.instances().values().stream())
+                .allMatch(instance -> instance.id().equals(leader)
+                        || slots.contains(instance.id().slotName())
+                        || instance.spec().patroni().replicatefrom().isPresent());
+    }
+
+    /** Whatever disturbs its host may disturb that as well: then it has as long again. So it has when its agent is gone, which does that. */
+    private void judge(long atNanos, InstanceId leader) {
+        if (scene.agentSinceNanos(leader)
+                        .filter(since -> atNanos - since >= SOON_NANOS)
+                        .isEmpty()
+                || scene.troubles().felt(atNanos, SOON_NANOS).stream().anyMatch(trouble -> trouble.hits(leader))) {
+            judgedNanos = atNanos + SOON_NANOS;
+        } else {
+            verdicts.violated(
+                    Invariant.CONVERGES_AFTER_HEALING,
+                    atNanos,
+                    "%s has accepted writes for %d s without retaining WAL for every other member"
+                            .formatted(leader, SOON_NANOS / 1_000_000_000));
+            primary = null;
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.matriarch.simulator.invariant.internal.failover;
+
+import static io.matriarch.simulator.invariant.Story.A;
+import static io.matriarch.simulator.invariant.Story.B;
+
+import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.Story;
+import org.junit.jupiter.api.Test;
+
+class CandidatesHaveTimeTest {
+
+    private static final Invariant RULE = Invariant.NO_FLAPPING;
+
+    /** {@code B} is chosen at 30 s; {@code A} is gone for good. */
+    private static Story chosen() {
+        return Story.ofAWholeCluster()
+                .has(A, 100)
+                .has(B, 100)
+                .at(30)
+                .suspects(A)
+                .ceases(A)
+                .losesKey(A)
+                .decides(2, A, B);
+    }
+
+    private static Story another(Story story) {
+        return story.happens(new Happening.JournalRead(Story.ORCHESTRATOR));
+    }
+
+    private static Story givesUp(Story story) {
+        return story.persists(
+                new FailoverAbandoned(story.operation(), new Epoch(2), B, "did not lead in time", story.now()));
+    }
+
+    @Test
+    void noticesThatAnOrchestratorWhichHasJustBegunGivesUp() {
+        givesUp(another(chosen().at(55)).at(55.3)).violates(RULE, "which had just started");
+    }
+
+    @Test
+    void isContentWhenItHasWaited() {
+        givesUp(another(chosen().at(55)).at(66)).keeps(RULE);
+    }
+
+    @Test
+    void isContentWhenTheOldLeaderLeads() {
+        givesUp(another(chosen().at(55)).takesKey(A, 1).at(55.3)).keeps(RULE);
+    }
+
+    @Test
+    void isContentWhenTheOldLeaderHasMore() {
+        givesUp(another(chosen().has(A, 200).at(55)).at(55.3)).keeps(RULE);
+    }
+
+    @Test
+    void noticesThatWhoLeadsIsGivenUp() {
+        givesUp(leads(chosen()))
+                .violates(RULE, "the failover to pg-test-2 was aborted although it is already the leader");
+    }
+
+    @Test
+    void isContentWhenTheNetworkMayHaveLostThatItLeads() {
+        givesUp(leads(chosen().begins(new Fault.NetworkLossy(0.4)))).keeps(RULE);
+    }
+
+    private static Story leads(Story story) {
+        return story.pledges(B, 2).takesKey(B, 2).becomesWritable(B, 2, 1, 100).at(40);
+    }
+}

@@ -1,0 +1,95 @@
+package io.matriarch.simulator.invariant.internal.failover;
+
+import static io.matriarch.simulator.invariant.Story.A;
+import static io.matriarch.simulator.invariant.Story.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.fault.Target;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.Story;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class OutageWithinRtoTest {
+
+    private static final Invariant RULE = Invariant.OUTAGE_WITHIN_RTO;
+
+    private static Story failingOver(double at) {
+        return Story.ofAWholeCluster()
+                .acknowledges(A, 1, 100)
+                .begins(new Fault.HostCrashed(Target.LEADER), A)
+                .at(at)
+                .failsOver(A, B, 2, 100)
+                .at(at + 0.5)
+                .acknowledges(B, 2, 200);
+    }
+
+    @Test
+    void noticesAnOutageThatIsTooLong() {
+        failingOver(45).endsWellUnder(B).violates(RULE, "35500 ms", "host-crashed");
+    }
+
+    @Test
+    void isContentWithAShortOne() {
+        var story = failingOver(20).endsWellUnder(B).keeps(RULE);
+        assertThat(story.checkers().outages()).singleElement().satisfies(outage -> {
+            assertThat(outage.total()).isEqualTo(Duration.ofMillis(10_500));
+            assertThat(outage.detect()).isEqualTo(Duration.ofSeconds(10));
+            assertThat(outage.route()).isEqualTo(Duration.ofMillis(500));
+            assertThat(outage.excluded()).isEmpty();
+        });
+    }
+
+    @Test
+    void noticesAnOutageThatDoesNotEnd() {
+        Story.ofAWholeCluster()
+                .acknowledges(A, 1, 100)
+                .begins(new Fault.HostCrashed(Target.LEADER), A)
+                .at(60)
+                .endsWellUnder(B)
+                .violates(RULE);
+    }
+
+    /** Within {@code pg_rto}, and yet something is wrong. */
+    @Test
+    void noticesAnOutageThatIsLongForItsFault() {
+        failingOver(26).endsWellUnder(B).violates(RULE, "16500 ms", "the limit for this fault alone is 13000 ms");
+        Story.ofAWholeCluster()
+                .acknowledges(A, 1, 100)
+                .begins(new Fault.AgentKilled(Target.LEADER), A)
+                .at(12)
+                .acknowledges(A, 1, 200)
+                .endsWellUnder(A)
+                .violates(RULE, "2000 ms after agent-killed", "this fault alone is 700 ms");
+    }
+
+    /** Changing what is promised disturbs nobody, whatever harmless goes on besides. */
+    @Test
+    void noticesAChangeOfDurabilityThatCostsWrites() {
+        Story.ofAWholeCluster()
+                .acknowledges(A, 1, 100)
+                .begins(new Fault.EtcdFrozen())
+                .begins(new Fault.DurabilityChanged())
+                .at(12)
+                .acknowledges(A, 1, 200)
+                .endsWellUnder(A)
+                .violates(RULE, "this fault alone is 700 ms");
+    }
+
+    @Test
+    void leavesOutWhatTwoFaultsDid() {
+        var story = Story.ofAWholeCluster()
+                .acknowledges(A, 1, 100)
+                .begins(new Fault.HostCrashed(Target.LEADER), A)
+                .begins(new Fault.AgentKilled(Target.STANDBY), B)
+                .at(60)
+                .failsOver(A, B, 2, 100)
+                .acknowledges(B, 2, 200)
+                .endsWellUnder(B)
+                .keeps(RULE);
+        assertThat(story.checkers().outages())
+                .singleElement()
+                .satisfies(outage -> assertThat(outage.excluded()).contains("several faults at once"));
+    }
+}

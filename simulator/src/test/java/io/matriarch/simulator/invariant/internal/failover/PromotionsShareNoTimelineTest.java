@@ -1,0 +1,45 @@
+package io.matriarch.simulator.invariant.internal.failover;
+
+import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.Story.C;
+
+import io.matriarch.agent.ServerWork;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.Story;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class PromotionsShareNoTimelineTest {
+
+    private static final Invariant RULE = Invariant.DATA_IS_NEVER_DELETED_UNREPLACED;
+    private static final ServerWork PROMOTE = new ServerWork.Promote(Duration.ofSeconds(1));
+
+    private static Happening writable(InstanceId instance, int timeline) {
+        return new Happening.BecameWritable(instance, new Timeline(timeline), new Timeline(1), new Lsn(1000));
+    }
+
+    private static Story afterOnePromotion() {
+        return Story.ofAWholeCluster().works(B, 2, PROMOTE).happens(writable(B, 2));
+    }
+
+    @Test
+    void noticesTwoPromotionsToOneNumber() {
+        afterOnePromotion()
+                .works(C, 3, PROMOTE)
+                .happens(writable(C, 2))
+                .violates(RULE, "pg-test-3 is promoted to timeline 2");
+    }
+
+    @Test
+    void letsANumberBeSkippedAndAPrimaryRestart() {
+        afterOnePromotion()
+                .happens(writable(B, 2))
+                .works(C, 3, PROMOTE)
+                .happens(writable(C, 4))
+                .keeps(RULE);
+    }
+}

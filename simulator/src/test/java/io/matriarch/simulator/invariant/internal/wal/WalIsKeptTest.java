@@ -1,0 +1,72 @@
+package io.matriarch.simulator.invariant.internal.wal;
+
+import static io.matriarch.simulator.invariant.Story.A;
+import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.Story.C;
+
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.fault.Target;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.Story;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WalIsKeptTest {
+
+    private static final Invariant RULE = Invariant.CONVERGES_AFTER_HEALING;
+
+    private static Story promoted(InstanceId instance) {
+        return Story.ofAWholeCluster()
+                .ceases(A)
+                .happens(new Happening.BecameWritable(instance, new Timeline(2), new Timeline(1), new Lsn(100)));
+    }
+
+    private static Happening keepsFor(String... slots) {
+        return new Happening.WalKept(B, List.of(slots));
+    }
+
+    @Test
+    void noticesALeaderThatKeepsNoWalForOthers() {
+        promoted(B).at(16).streams(A, B).violates(RULE, "pg-test-2 has accepted writes for 5 s");
+    }
+
+    @Test
+    void noticesALeaderThatForgetsOne() {
+        promoted(B).happens(keepsFor("pg_test_1")).at(16).streams(A, B).violates(RULE, "for every other member");
+    }
+
+    @Test
+    void isContentWhenItDoesSoSoon() {
+        promoted(B)
+                .at(12)
+                .happens(keepsFor("pg_test_1", "pg_test_3"))
+                .at(16)
+                .streams(A, B)
+                .keeps(RULE);
+    }
+
+    @Test
+    void saysNothingOfOneThatIsDisturbed() {
+        promoted(B)
+                .begins(new Fault.ConnectionsExhausted(Target.LEADER), B)
+                .at(16)
+                .streams(A, B)
+                .keeps(RULE);
+    }
+
+    @Test
+    void waitsForTheAgentOfOneThatHasNone() {
+        var story = promoted(B).happens(new Happening.AgentEnded(B, "killed"));
+        story.at(16).streams(A, B).keeps(RULE);
+        story.happens(new Happening.AgentStarted(B)).at(22).streams(C, B).violates(RULE, "for every other member");
+    }
+
+    @Test
+    void saysNothingOfOneThatAcceptsWritesNoMore() {
+        promoted(B).at(12).ceases(B).at(16).streams(A, B).keeps(RULE);
+    }
+}
