@@ -1,5 +1,6 @@
 /**
- * The commands of {@code matriarch}: a thin client of the HTTP API, and the entry points of server and agent.
+ * The entry points of {@code matriarch}, of its server and of its agent, and the released classes of the command line. The other commands are
+ * clients of the HTTP API, by feature below {@code internal}.
  *
  * <p>Open {@code Main} first.
  */

@@ -24,6 +24,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.matriarch.protocol.event.FailoverStarted;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.DynamicTest;
@@ -85,6 +86,17 @@ public final class Walls {
             .beFreeOfCycles()
             .because("a room that can be read alone can be changed alone");
 
+    /** A package with released classes is no feature: those stay where they are, and both use features and are used by them. */
+    static final ArchRule FEATURES_FORM_NO_CYCLE = slices().matching("io.matriarch.(**).internal.(*)..")
+            .should()
+            .beFreeOfCycles()
+            .because("what two features share belongs in a package below both");
+
+    static final ArchRule NO_PACKAGE_OUTGROWS_ITS_LIMIT = classes()
+            .should(new PackageLimit(40, Map.of("io.matriarch.agent", 67)))
+            .because(
+                    "a feature gets its own package; only the agent's state machine, one mechanism around Turn, is larger");
+
     static final ArchRule FAILOVER_CLASSES_FORM_NO_CYCLE = slices().assignedFrom(
                     topLevelClassesOf("io.matriarch.failover"))
             .should()
@@ -137,6 +149,8 @@ public final class Walls {
             ONLY_SSH_SEES_SSHJ,
             ONLY_LEASE_SEES_ETCD,
             ROOMS_FORM_NO_CYCLE,
+            FEATURES_FORM_NO_CYCLE,
+            NO_PACKAGE_OUTGROWS_ITS_LIMIT,
             FAILOVER_CLASSES_FORM_NO_CYCLE,
             ONE_CLASS_BUILDS_A_FAILOVER_DECISION,
             MODULES_POINT_ONE_WAY,

@@ -1,10 +1,8 @@
 /**
- * One PostgreSQL server on this node: its programs, its processes, its files, its SQL.
+ * The life of one PostgreSQL server on this host: initdb, configuration, promotion, demotion, rejoin and the synchronous standbys. It does what
+ * it is told and reports what it saw. The ports and the other released classes are here too; every other feature is below {@code internal}.
  *
- * <p>Knows no lease, no epoch and no orchestrator: it does what it is told and reports what it saw. Open
- * {@link io.matriarch.agent.postgres.PostgresServer} first, then
- * {@link io.matriarch.agent.postgres.LocalPostgres}, which only composes: the decisions are in Fitness, WalEnd, Configuration and the
- * Convergence plans, all pure; what runs and what is on disk is in Postmaster, Processes and Installation.
+ * <p>Open {@link PostgresServer} first, then {@link LocalPostgres}, which composes the features.
  */
 @NullMarked
 package io.matriarch.agent.postgres;

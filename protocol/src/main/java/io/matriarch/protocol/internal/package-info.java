@@ -1,6 +1,6 @@
 /**
- * What agents and deciders tell each other about the WAL on a member's disk. The JSON is a stored format; the classes are not for use outside
- * Matriarch. Start with {@link io.matriarch.protocol.internal.StorageReport}.
+ * What agents and deciders tell each other about a member: its WAL, its jobs and its port. The JSON is a stored format; the classes are not for use
+ * outside Matriarch. Start with {@link StorageReport}.
  */
 @NullMarked
 package io.matriarch.protocol.internal;

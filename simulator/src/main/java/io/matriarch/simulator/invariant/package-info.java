@@ -1,7 +1,8 @@
 /**
- * What must hold whatever happens: one checker a file, each with the sentence it checks. They hear the history and nothing else.
+ * The invariants, the list of their checkers, and the checkers that a cluster recovers and does what it is told. The other checkers are below
+ * {@code internal}, by subject.
  *
- * <p>Open {@link io.matriarch.simulator.invariant.Invariant} first.
+ * <p>Open {@link Invariant} first, then {@link Checkers}.
  */
 @NullMarked
 package io.matriarch.simulator.invariant;

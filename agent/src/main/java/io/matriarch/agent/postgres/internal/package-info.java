@@ -1,6 +1,6 @@
 /**
- * The port through which the agent checks and repairs WAL, the rule for what a rewind or clone may discard, and the wait for a process's exit.
- * Shared with the simulator and the sidecars, and not for use outside Matriarch. Start with {@link io.matriarch.agent.postgres.internal.WalStorage}.
+ * Two ports that released classes name: {@link WalStorage} checks and repairs WAL, and {@link IntegrityWork} runs jobs and reads repositories.
+ * Each package below is a feature. None of this is API.
  */
 @NullMarked
 package io.matriarch.agent.postgres.internal;

@@ -1,4 +1,6 @@
-/** Decisions about backup repositories. No API. Open {@link StanzaTakeover}. */
+/**
+ * Decides scheduled backups, restores, findings about the archive, and the takeover of a repository. Open {@link BackupCalendar} first.
+ */
 @NullMarked
 package io.matriarch.cluster.internal.backup;
 

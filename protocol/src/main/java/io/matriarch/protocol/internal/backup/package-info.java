@@ -1,5 +1,5 @@
 /**
- * What backup repositories hold, as agents read them. The classes are not for use outside Matriarch. Start with
+ * What backup repositories hold, as agents read them, and pgBackRest's options and versions. The classes are not for use outside Matriarch. Start with
  * {@link io.matriarch.protocol.internal.backup.Catalog}.
  */
 @NullMarked
