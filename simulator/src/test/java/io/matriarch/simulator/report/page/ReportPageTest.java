@@ -74,14 +74,20 @@ class ReportPageTest {
         assertThat(page).contains("margin-zero").contains("✗ survived");
     }
 
-    /** For a look with a browser: {@code -Dreport.samples=DIRECTORY}. */
+    /** The files stay in {@code target/report-samples}, for a look with a browser. */
     @Test
-    void writesSamplesWhenAskedTo() throws Exception {
-        var directory = System.getProperty("report.samples", "");
-        if (!directory.isEmpty()) {
-            Files.writeString(Path.of(directory, "passed.html"), page(passed()));
-            Files.writeString(Path.of(directory, "failed.html"), page(failed("pg-test-2 acknowledged write 17")));
-        }
+    void writesASampleOfEachVerdict() throws Exception {
+        var directory = Files.createDirectories(Path.of("target", "report-samples"));
+        var violation = "pg-test-2 acknowledged write 17";
+
+        var passed = Files.writeString(directory.resolve("passed.html"), page(passed()));
+        var failed = Files.writeString(directory.resolve("failed.html"), page(failed(violation)));
+
+        assertThat(parsed(Files.readString(passed)).getDocumentElement().getTextContent())
+                .contains("single-fault")
+                .doesNotContain(violation);
+        assertThat(parsed(Files.readString(failed)).getDocumentElement().getTextContent())
+                .contains(violation);
     }
 
     private static Report passed() {
