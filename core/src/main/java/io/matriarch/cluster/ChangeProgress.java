@@ -42,7 +42,9 @@ import java.util.stream.Stream;
 final class ChangeProgress {
 
     /** How long a leader may write at the checkpoint before it hands over. */
-    static final Duration CHECKPOINT = Duration.ofMinutes(5);
+    private static final Duration CHECKPOINT = Duration.ofMinutes(5);
+
+    private static final Duration EXPECTED_BOOTSTRAP = Duration.ofHours(1);
 
     /** So many changes may come to nothing before that is for want of time. */
     private static final int A_ROUND = 4;
@@ -66,6 +68,33 @@ final class ChangeProgress {
             case LeadershipChange.Failover failover -> onFailover(failover);
             case LeadershipChange.Switchover switchover -> onSwitchover(switchover);
         };
+    }
+
+    /** When the present phase of {@code change} times out. A bootstrap is only reported as overdue then. */
+    Instant deadline(LeadershipChange change) {
+        var since = later(change.lastStepAt(), seen.startedAt());
+        return switch (change) {
+            case LeadershipChange.Bootstrap _ -> change.startedAt().plus(EXPECTED_BOOTSTRAP);
+            case LeadershipChange.Revocation _ -> since.plus(timings.promotion());
+            case LeadershipChange.Switchover c when c.isBeingPrepared() -> since.plus(CHECKPOINT);
+            case LeadershipChange.Switchover c when c.stoppedAt().isEmpty() -> since.plus(timings.demotion());
+            case LeadershipChange.Switchover _ -> promotionDeadline(change, since);
+            case LeadershipChange.Failover c -> promotionDeadline(change, later(begunAt(c), since));
+        };
+    }
+
+    private Instant promotionDeadline(LeadershipChange change, Instant since) {
+        var start = seen.node(change.subject()).isAttached() ? later(since, seen.keySince()) : since;
+        return start.plus(promotionTimeout(change));
+    }
+
+    private Duration promotionTimeout(LeadershipChange change) {
+        var usual = seen.isHeldBy(change.subject())
+                ? timings.promotion().plus(timings.restart())
+                : isKeyInTheWay(change.subject())
+                        ? timings.promotion().plus(timings.lease().ttl())
+                        : timings.promotion();
+        return usual.multipliedBy(timesMore(change));
     }
 
     /** A journal that was lost may begin anew below epochs that etcd has recorded: then it goes on above them. */
@@ -116,8 +145,7 @@ final class ChangeProgress {
             return giveUp(
                     change, "%s is reachable again and no standby is eligible for promotion".formatted(change.from()));
         }
-        var since = later(change.startedAt(), seen.startedAt());
-        return now.isBefore(since.plus(timings.promotion()))
+        return now.isBefore(deadline(change))
                 ? Reaction.none()
                 : giveUp(change, change.standbys().arithmetic(pledged.instances()));
     }
@@ -243,7 +271,7 @@ final class ChangeProgress {
             var promoted = FirstWrite.promoted(state, seen, change, leads.get(), now);
             return system.map(restored -> Reaction.of(restored, promoted)).orElseGet(() -> Reaction.of(promoted));
         }
-        var failure = failureOf(change, begunAt(change));
+        var failure = failureOf(change);
         var again = Promotion.again(state, seen, change, failure, now);
         if (again.isPresent()) {
             return Reaction.of(again.get());
@@ -303,8 +331,7 @@ final class ChangeProgress {
                     && state.standbys().standbys().stream().anyMatch(id -> !Streaming.isConfirmed(state, seen, id))) {
                 return abandon(change, "commits wait for a synchronous standby");
             }
-            var patience = later(change.startedAt(), seen.startedAt()).plus(CHECKPOINT);
-            return now.isBefore(patience)
+            return now.isBefore(deadline(change))
                     ? Reaction.none()
                     : abandon(
                             change,
@@ -353,7 +380,7 @@ final class ChangeProgress {
                 return abandon(change, "the primary's lease has expired and its PostgreSQL has not exited");
             }
         }
-        return now.isBefore(later(since, seen.startedAt()).plus(timings.demotion()))
+        return now.isBefore(deadline(change))
                 ? Reaction.none()
                 : abandon(
                         change,
@@ -379,7 +406,7 @@ final class ChangeProgress {
         if (hasPartedFromTheLeader(change)) {
             return abandonParted(change);
         }
-        return failureOf(change, stopped.at()).map(why -> abandon(change, why)).orElseGet(Reaction::none);
+        return failureOf(change).map(why -> abandon(change, why)).orElseGet(Reaction::none);
     }
 
     /**
@@ -466,7 +493,7 @@ final class ChangeProgress {
      * candidate that can be reached has its time from when etcd last changed its mind: before that it could not have come to lead,
      * and once etcd answers again two candidates would race for the key. At once when another has taken it first.
      */
-    private Optional<String> failureOf(LeadershipChange change, Instant since) {
+    private Optional<String> failureOf(LeadershipChange change) {
         var other = overtaking(change);
         if (other.isPresent()) {
             return Optional.of(
@@ -482,18 +509,11 @@ final class ChangeProgress {
         if (holds && (isJustReached(node) || !seen.deniesToLead(candidate, timings.silence(), now))) {
             return Optional.empty();
         }
-        var usual = holds
-                ? timings.promotion().plus(timings.restart())
-                : isKeyInTheWay(candidate)
-                        ? timings.promotion().plus(timings.lease().ttl())
-                        : timings.promotion();
-        var patience = usual.multipliedBy(timesMore(change));
-        var sinceThen = later(since, node.isAttached() ? later(seen.startedAt(), seen.keySince()) : seen.startedAt());
-        if (now.isBefore(sinceThen.plus(patience))) {
+        if (now.isBefore(deadline(change))) {
             return Optional.empty();
         }
-        return Optional.of(
-                "%s did not become leader within %d s: %s".formatted(candidate, patience.toSeconds(), obstacle(node)));
+        return Optional.of("%s did not become leader within %d s: %s"
+                .formatted(candidate, promotionTimeout(change).toSeconds(), obstacle(node)));
     }
 
     /** It may hear only now that it shall lead, however long ago that was decided. */

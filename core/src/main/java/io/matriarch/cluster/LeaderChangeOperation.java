@@ -10,15 +10,13 @@ import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.OperationId;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A bootstrap, a failover or a switchover. {@link ChangeProgress} extends the deadlines for a candidate that makes progress. */
+/** A bootstrap, a failover or a switchover. {@link ChangeProgress} has the deadlines. */
 record LeaderChangeOperation(DecisionContext context, LeadershipChange change) implements Operation {
-
-    private static final Duration EXPECTED_BOOTSTRAP = Duration.ofHours(1);
 
     static Stream<LeaderChangeOperation> in(DecisionContext context) {
         return context.state().change().stream().map(change -> new LeaderChangeOperation(context, change));
@@ -56,7 +54,6 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
 
     @Override
     public Progress progress() {
-        var timings = context.timings();
         var since = change.lastStepAt();
         return switch (change) {
             case LeadershipChange.Bootstrap c ->
@@ -64,28 +61,29 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
                         "initializing",
                         since,
                         c.to() + " to create its data directory and start",
-                        since.plus(EXPECTED_BOOTSTRAP),
+                        deadline(),
                         Progress.OVERDUE);
             case LeadershipChange.Revocation c ->
-                phase("detaching", "the synchronous standbys to detach from " + c.from(), timings.promotion());
+                phase("detaching", "the synchronous standbys to detach from " + c.from());
             case LeadershipChange.Switchover c
-            when c.isBeingPrepared() -> phase("checkpoint", "a checkpoint on " + c.from(), ChangeProgress.CHECKPOINT);
+            when c.isBeingPrepared() -> phase("checkpoint", "a checkpoint on " + c.from());
             case LeadershipChange.Switchover c
-            when c.stoppedAt().isEmpty() -> phase("demoting", c.from() + " to shut down", timings.demotion());
+            when c.stoppedAt().isEmpty() -> phase("demoting", c.from() + " to shut down");
             case LeadershipChange.Switchover _, LeadershipChange.Failover _ ->
-                phase(
-                        "promoting",
-                        change.subject() + " to acquire the leader key and be promoted",
-                        timings.promotion().plus(timings.lease().ttl()).plus(timings.demotion()));
+                phase("promoting", change.subject() + " to acquire the leader key and be promoted");
         };
     }
 
-    private Progress phase(String name, String waitsFor, Duration limit) {
+    private Instant deadline() {
+        return new ChangeProgress(context.state(), context.seen(), context.now()).deadline(change);
+    }
+
+    private Progress phase(String name, String waitsFor) {
         return new Progress(
                 name,
                 change.lastStepAt(),
                 waitsFor,
-                context.deadline(change.lastStepAt(), limit),
+                deadline(),
                 "it is aborted unless it makes progress, and a primary is chosen again");
     }
 

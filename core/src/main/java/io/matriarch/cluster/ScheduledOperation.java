@@ -46,7 +46,7 @@ record ScheduledOperation(DecisionContext context, Schedule schedule) implements
 
     @Override
     public Progress progress() {
-        var deadline = schedule.due().plus(Scheduling.GRACE);
+        var deadline = Scheduling.deadline(schedule);
         return context.now().isBefore(schedule.due())
                 ? new Progress("scheduled", context.now(), schedule.due().toString(), deadline, "it is skipped")
                 : new Progress(

@@ -124,7 +124,7 @@ final class Scheduling {
                         seen,
                         now,
                         ids));
-        if (now.isAfter(schedule.due().plus(GRACE))) {
+        if (now.isAfter(deadline(schedule))) {
             var why = decision instanceof Decision.Refused(var refusal)
                     ? refusal.sentence()
                     : "no orchestrator was running, or the cluster was not ready";
@@ -166,5 +166,10 @@ final class Scheduling {
 
     private static List<ClusterEvent> skipped(Schedule schedule, String reason, Instant now) {
         return List.of(new ScheduleSkipped(schedule.id(), schedule.what(), reason, now));
+    }
+
+    /** When it is skipped if it has not started. */
+    static Instant deadline(Schedule schedule) {
+        return schedule.due().plus(GRACE);
     }
 }

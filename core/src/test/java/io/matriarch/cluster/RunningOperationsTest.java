@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.internal.rollout.CommitWarning;
 import io.matriarch.failover.NodeView;
+import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.InstanceTaskFailed;
+import io.matriarch.protocol.event.SwitchoverAbandoned;
+import io.matriarch.protocol.event.SwitchoverLeaderStopped;
+import io.matriarch.protocol.event.SwitchoverPrepared;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
@@ -79,6 +84,31 @@ final class RunningOperationsTest {
         assertThat(cluster.runFor(Duration.ofSeconds(4)).operations()).isEmpty();
         assertThat(Directives.cancellation(cluster.state(), NodeView.unseen(Instant.EPOCH), sent))
                 .contains(new ToAgent.Cancel(sent.operation()));
+    }
+
+    @Test
+    void aPromotionIsAbortedAtTheDeadlineThatIsShown() {
+        var seen = Observations.none(cluster.live().at());
+        var started = cluster.copy()
+                .commanded(new ClusterCommand.Switchover(Optional.of(instance(2))))
+                .state();
+        var id = started.change().orElseThrow().operation();
+        var state = started.evolve(new SwitchoverPrepared(id, instance(1), seen.startedAt()))
+                .evolve(new SwitchoverLeaderStopped(id, instance(1), Lsn.ZERO, seen.startedAt()));
+        var change = state.change().orElseThrow();
+
+        var shown = RunningOperations.of(state, seen, seen.startedAt())
+                .getFirst()
+                .progress()
+                .deadline();
+
+        assertThat(new ChangeProgress(state, seen, shown.minusMillis(1))
+                        .react(change)
+                        .events())
+                .isEmpty();
+        assertThat(new ChangeProgress(state, seen, shown).react(change).events())
+                .singleElement()
+                .isInstanceOf(SwitchoverAbandoned.class);
     }
 
     @Test

@@ -31,6 +31,11 @@ public interface Operation {
     /** Where it is now. */
     Progress progress();
 
+    /** Whether the deadline that it shows has come. Whoever enforces a deadline asks this, or the source of {@link #progress}. */
+    default boolean isDue(Instant now) {
+        return !now.isBefore(progress().deadline());
+    }
+
     /** What {@code abort} does now. It loses no commit, and does not assume that an unreachable host is off. */
     Optional<Ending> abort();
 

@@ -2,6 +2,7 @@ package io.matriarch.cluster.internal.rollout;
 
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.Streaming;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.OwnAccord;
 import io.matriarch.cluster.internal.common.StandbyCondition;
 import io.matriarch.cluster.internal.common.Versions;
@@ -298,8 +299,7 @@ public final class RolloutProgress {
 
     /** What is missing may come by itself; an orchestrator that has just recovered has not heard anybody yet. */
     private List<ClusterEvent> await(String what) {
-        var since = rollout.lastStepAt().isAfter(seen.startedAt()) ? rollout.lastStepAt() : seen.startedAt();
-        return now.isBefore(since.plus(PATIENCE))
+        return !new RolloutOperation(new DecisionContext(state, seen, now, ids), rollout).isDue(now)
                 ? List.of()
                 : giveUp("%s (timed out after %d minutes)".formatted(what, PATIENCE.toMinutes()));
     }

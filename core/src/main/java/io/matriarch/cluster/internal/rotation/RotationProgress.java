@@ -1,6 +1,7 @@
 package io.matriarch.cluster.internal.rotation;
 
 import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.AgentReport;
@@ -24,7 +25,6 @@ import io.matriarch.protocol.spec.MetricsSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -107,12 +107,10 @@ public final class RotationProgress {
 
     /** To be asked only while the leader is well. */
     public static Optional<ClusterEvent> event(ClusterState state, Leadership leader, Observations seen, Instant now) {
-        return state.rotation()
-                .flatMap(rotation -> rotation.runningSince().flatMap(since -> {
-                    var start = Collections.max(List.of(since, leader.since(), seen.startedAt()));
-                    return new RotationProgress(state, seen, rotation.step())
-                            .next(leader.instance(), !now.isBefore(start.plus(TIMEOUT)), now);
-                }));
+        return RotationOperation.in(DecisionContext.preview(state, seen, now))
+                .findFirst()
+                .flatMap(rotation -> new RotationProgress(state, seen, rotation.step())
+                        .next(leader.instance(), rotation.isDue(now), now));
     }
 
     private Optional<ClusterEvent> next(InstanceId primary, boolean overdue, Instant now) {

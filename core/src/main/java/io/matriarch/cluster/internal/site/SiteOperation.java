@@ -12,6 +12,7 @@ import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,7 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
         return context.state().siteSwitch().stream().map(running -> new SiteOperation(context, running));
     }
 
-    static Duration limit(SiteSwitch running, DecisionContext context) {
+    private static Duration limit(SiteSwitch running, DecisionContext context) {
         return switch (running.phase()) {
             case CHECKPOINT -> CHECKPOINT;
             case STOPPING -> context.timings().demotion();
@@ -90,11 +91,7 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
             case WITHDRAWING, FOLLOWING, REJOINING, CATCHING_UP, PROMOTING -> Progress.OVERDUE;
         };
         return new Progress(
-                Progress.word(running.phase()),
-                running.since(),
-                waitsFor,
-                context.deadline(running.since(), limit(running, context)),
-                atDeadline);
+                Progress.word(running.phase()), running.since(), waitsFor, deadline(running, context), atDeadline);
     }
 
     @Override
@@ -158,5 +155,16 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
 
     private SiteView view() {
         return new SiteView(context);
+    }
+
+    /** A primary whose agent has reconnected gets the whole time to stop again. */
+    static Instant deadline(SiteSwitch running, DecisionContext context) {
+        var since = context.state()
+                .leader()
+                .filter(_ -> running.phase() == SiteSwitch.Phase.STOPPING)
+                .map(leader -> context.seen().node(leader.instance()).contact().since())
+                .filter(running.since()::isBefore)
+                .orElse(running.since());
+        return context.deadline(since, limit(running, context));
     }
 }

@@ -104,7 +104,7 @@ public final class SiteProgress {
     }
 
     private List<ClusterEvent> next(SiteSwitch running) {
-        var isLate = context.hasLasted(running.since(), SiteOperation.limit(running, context));
+        var isLate = !context.now().isBefore(SiteOperation.deadline(running, context));
         return switch (running.phase()) {
             case CHECKPOINT -> afterCheckpoint(running, isLate).stream().toList();
             case STOPPING -> afterStop(running, isLate);
@@ -182,12 +182,7 @@ public final class SiteProgress {
         var isLost = node.report().isPresent()
                 ? context.isUnreachableFor(view.leader(), context.timings().silence())
                 : context.isLost(view.leader());
-        return isLost
-                        || (isLate
-                                && node.isAttached()
-                                && context.hasLasted(
-                                        node.contact().since(),
-                                        context.timings().demotion()))
+        return isLost || (isLate && node.isAttached())
                 ? List.of(steps.aborted(running, "%s has not reported the end of its WAL".formatted(view.leader())))
                 : List.of();
     }

@@ -112,7 +112,7 @@ public final class MajorUpgradeProgress {
 
     private List<ClusterEvent> checking() {
         if (!upgrade.orders().isEmpty()) {
-            return hasLasted(CHECK_TIMEOUT)
+            return isDue()
                     ? refuse(
                             "the agent of %s has not answered within %s s: it is unreachable, or of a release without major upgrades"
                                     .formatted(
@@ -163,7 +163,7 @@ public final class MajorUpgradeProgress {
             return refuse("the members have changed since the check");
         }
         if (!obstacles.isEmpty()) {
-            return hasLasted(READY_TIMEOUT) ? refuse(String.join("; ", obstacles)) : List.of();
+            return isDue() ? refuse(String.join("; ", obstacles)) : List.of();
         }
         return List.of(move(UpgradePhase.STOPPING)
                 .inNextEpoch(seen)
@@ -380,7 +380,7 @@ public final class MajorUpgradeProgress {
         return new UpgradeMove(state, phase);
     }
 
-    private boolean hasLasted(Duration time) {
-        return context().hasLasted(upgrade.since(), time);
+    private boolean isDue() {
+        return new UpgradeOperation(context(), upgrade).isDue(now);
     }
 }

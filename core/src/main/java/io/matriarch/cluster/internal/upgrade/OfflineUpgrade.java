@@ -82,9 +82,7 @@ final class OfflineUpgrade {
                     .order(List.of(primary), UpgradeStep.UPGRADE)
                     .at(now, "%s has stopped at %s; running pg_upgrade".formatted(primary, end.get())));
         }
-        return isGone(primary) || hasLasted(timings.demotion().multipliedBy(2))
-                ? giveUp(primary + " did not report its shutdown")
-                : List.of();
+        return isGone(primary) || isDue() ? giveUp(primary + " did not report its shutdown") : List.of();
     }
 
     List<ClusterEvent> giveUp(String why) {
@@ -140,7 +138,7 @@ final class OfflineUpgrade {
         if (upgrade.failure().isPresent()) {
             return abort(upgrade.failure().get());
         }
-        if (!upgrade.orders().keySet().stream().allMatch(this::isGone) && !hasLasted(LINK_TIMEOUT)) {
+        if (!upgrade.orders().keySet().stream().allMatch(this::isGone) && !isDue()) {
             return List.of();
         }
         var unverified = plan.fallback().filter(id -> !upgrade.hasDone(id, UpgradeStep.VERIFY));
@@ -550,5 +548,9 @@ final class OfflineUpgrade {
 
     private boolean hasLasted(Duration time) {
         return context.hasLasted(upgrade.since(), time);
+    }
+
+    private boolean isDue() {
+        return new UpgradeOperation(context, upgrade).isDue(now);
     }
 }
