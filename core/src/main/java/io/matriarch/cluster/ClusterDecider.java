@@ -109,7 +109,7 @@ public final class ClusterDecider {
                 command instanceof ClusterCommand.StartJob job
                         ? new JobDecider(context, job).targets()
                         : target.stream().toList(),
-                () -> Pausing.guarded(state, command, decide(command)));
+                () -> decide(command));
     }
 
     /** The instance that the command names, or on which it would run. */

@@ -6,6 +6,7 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterAdopted;
@@ -14,6 +15,7 @@ import io.matriarch.protocol.id.InstanceId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -56,7 +58,8 @@ final class CommandAdmission {
                 return new Decision.Refused(refusal.get());
             }
         }
-        var decision = answer.map(Endings::accepted).orElseGet(admitted);
+        var decision = answer.map(Endings::accepted)
+                .orElseGet(() -> unlessHandsOff(context.state(), requested, admitted.get()));
         return decision instanceof Decision.Accepted(var operation, var events)
                 ? new Decision.Accepted(
                         operation,
@@ -64,17 +67,30 @@ final class CommandAdmission {
                 : decision;
     }
 
-    /** Why a scheduled operation has to wait. */
-    static Optional<Refusal> whenDue(DecisionContext context) {
+    /** See {@link RunningOperations#refusal}. */
+    static Optional<Refusal> refusal(DecisionContext context, Requested requested, Predicate<Operation> counts) {
         return RunningOperations.in(context).stream()
-                .flatMap(
-                        operation -> refusal(
-                                context,
-                                operation,
-                                Requested.DUE,
-                                Admission.of(Requested.DUE, operation.stage(), false))
+                .filter(counts)
+                .flatMap(operation ->
+                        refusal(context, operation, requested, Admission.of(requested, operation.stage(), false))
                                 .stream())
-                .findFirst();
+                .findFirst()
+                .or(() -> whileHandsOff(context.state(), requested));
+    }
+
+    private static Decision unlessHandsOff(ClusterState state, Requested requested, Decision decision) {
+        return whileHandsOff(state, requested)
+                .filter(_ -> decision instanceof Decision.Accepted(var _, var events) && !events.isEmpty())
+                .<Decision>map(Decision.Refused::new)
+                .orElse(decision);
+    }
+
+    /** An outdated journal does not know whether the cluster is still paused. */
+    private static Optional<Refusal> whileHandsOff(ClusterState state, Requested requested) {
+        return state.handsOff()
+                .filter(_ -> !state.isOutdated()
+                        && Admission.of(requested, Admission.Stage.HANDS_OFF, false) != Admission.ALLOWED)
+                .map(_ -> new Refusal.NotReady(state.name(), "it is paused with --hands-off; resume it first"));
     }
 
     private static Optional<Refusal> refusal(

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides {@code pause}, and refuses what agents would not carry out while their hands are off. */
+/** Decides {@code pause}. */
 final class Pausing {
 
     private Pausing() {}
@@ -23,20 +23,5 @@ final class Pausing {
         return handsOff.flatMap(_ -> ClusterCondition.withoutLeader(state))
                 .<Decision>map(Decision.Refused::new)
                 .orElseGet(() -> new Decision.Accepted(Optional.empty(), List.of(new ClusterPaused(now, handsOff))));
-    }
-
-    static Decision guarded(ClusterState state, ClusterCommand command, Decision decision) {
-        var changes = decision instanceof Decision.Accepted(var _, var events) && !events.isEmpty();
-        return changes
-                        && state.handsOff().isPresent()
-                        && !state.isOutdated()
-                        && !(command instanceof ClusterCommand.Resume
-                                || command instanceof ClusterCommand.CancelSchedule
-                                || command instanceof ClusterCommand.Abort
-                                || command instanceof ClusterCommand.Release
-                                || command instanceof ClusterCommand.Unsupported)
-                ? new Decision.Refused(
-                        new Refusal.NotReady(state.name(), "it is paused with --hands-off; resume it first"))
-                : decision;
     }
 }

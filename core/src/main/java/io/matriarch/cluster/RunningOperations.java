@@ -5,6 +5,7 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Exit;
 import io.matriarch.cluster.internal.OperationStatus;
+import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.cluster.internal.handover.HandoverOperation;
 import io.matriarch.cluster.internal.job.JobOperation;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -65,6 +67,21 @@ public final class RunningOperations {
     /** The operations that {@code abort} may mean. It is accepted only for exactly one. */
     public static List<Operation> meantBy(ClusterCommand.Abort abort, ClusterView view, Instant now) {
         return meantBy(abort, in(DecisionContext.of(view, now)));
+    }
+
+    /**
+     * Why the admission table refuses a command of that row that names no instance, for those who must know it before they send one.
+     *
+     * @param counts which of the running operations are considered
+     */
+    public static Optional<Refusal> refusal(DecisionContext context, Requested requested, Predicate<Operation> counts) {
+        return CommandAdmission.refusal(context, requested, counts);
+    }
+
+    /** The same by the operations that the state alone shows. */
+    public static Optional<Refusal> refusal(ClusterState state, Requested requested) {
+        return refusal(
+                DecisionContext.preview(state, Observations.none(Instant.EPOCH), Instant.EPOCH), requested, _ -> true);
     }
 
     /** Why commits would wait during the operation that those events start. */

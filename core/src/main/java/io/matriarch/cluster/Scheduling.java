@@ -1,6 +1,7 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.OwnAccord;
 import io.matriarch.cluster.internal.common.StandbyCondition;
 import io.matriarch.cluster.internal.rollout.MaintenanceDecider;
@@ -149,7 +150,7 @@ final class Scheduling {
         if (state.suspicion().isPresent()) {
             return Optional.of(new Refusal.NotReady(state.name(), "its primary is unhealthy"));
         }
-        return CommandAdmission.whenDue(DecisionContext.preview(state, seen, now))
+        return CommandAdmission.refusal(DecisionContext.preview(state, seen, now), Requested.DUE, _ -> true)
                 .or(() -> state.instances().values().stream()
                         .filter(instance -> !state.isLedBy(instance.id()) && instance.membership() == Membership.JOINED)
                         .filter(instance -> !StandbyCondition.isInPlace(state, seen, instance))

@@ -45,7 +45,9 @@ public enum Admission {
         /** It waits for the operator, or for members to clean up. */
         UPGRADE_ENDED,
         OUTDATED_JOURNAL,
-        CLUSTER_REMOVAL
+        CLUSTER_REMOVAL,
+        /** No operation, but a pause in which agents carry nothing out. A command that changes nothing is not refused for it. */
+        HANDS_OFF
     }
 
     /**
@@ -73,6 +75,7 @@ public enum Admission {
             case UPGRADE_ENDED -> duringUpgradeEnded(requested, there);
             case OUTDATED_JOURNAL -> duringOutdatedJournal(requested);
             case CLUSTER_REMOVAL -> duringClusterRemoval(requested);
+            case HANDS_OFF -> duringHandsOff(requested);
         };
     }
 
@@ -82,7 +85,7 @@ public enum Admission {
             case RESTART_OR_REINIT, REMOVE_INSTANCE, BACKUP, JOB, RESTORE -> BUSY;
             case UPGRADE, ROTATE -> NOT_READY;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, PAUSE, RESUME -> ALLOWED;
-            case NOTE, ABORT, UPGRADE_DECISION -> ALLOWED;
+            case NOTE, RECORD, ABORT, UPGRADE_DECISION -> ALLOWED;
             case SITE_SWITCH -> BUSY;
         };
     }
@@ -94,7 +97,7 @@ public enum Admission {
             case RESTART_OR_REINIT, BACKUP, JOB, RESTORE -> there ? BUSY : ALLOWED;
             case REMOVE_INSTANCE -> there ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
-            case PAUSE, RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
+            case PAUSE, RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
         };
     }
@@ -108,7 +111,7 @@ public enum Admission {
             case JOB -> ALLOWED;
             case REMOVE_INSTANCE, RESTART_OR_REINIT -> there ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
-            case PAUSE, RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
+            case PAUSE, RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> SUPERSEDES;
         };
     }
@@ -120,7 +123,7 @@ public enum Admission {
             case RESTART_OR_REINIT, BACKUP, JOB -> there ? BUSY : ALLOWED;
             case REMOVE_INSTANCE -> there ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, FAILOVER, PAUSE -> ALLOWED;
-            case RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
+            case RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
         };
     }
@@ -132,7 +135,8 @@ public enum Admission {
             case REMOVE_CLUSTER -> SUPERSEDES;
             case REMOVE_INSTANCE, RESTORE -> there ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, ADOPT, SWITCHOVER, FAILOVER, PAUSE, RESUME -> ALLOWED;
-            case RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE, ABORT, UPGRADE_DECISION, BACKUP, ROTATE -> ALLOWED;
+            case RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE, ABORT, UPGRADE_DECISION, BACKUP, ROTATE ->
+                ALLOWED;
             case SITE_SWITCH -> BUSY;
         };
     }
@@ -143,7 +147,7 @@ public enum Admission {
             case REMOVE_CLUSTER -> SUPERSEDES;
             case REMOVE_INSTANCE -> there ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, ADOPT, SWITCHOVER, FAILOVER, PAUSE, RESUME, HANDS_OFF, UPGRADE -> ALLOWED;
-            case RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE, ABORT, UPGRADE_DECISION -> ALLOWED;
+            case RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE, ABORT, UPGRADE_DECISION -> ALLOWED;
             case BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
             case SITE_SWITCH -> ALLOWED;
         };
@@ -155,7 +159,7 @@ public enum Admission {
             case UPGRADE -> NOT_READY;
             case RESTART_OR_REINIT, BACKUP, JOB, RESTORE, REMOVE_INSTANCE -> there ? BUSY : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
-            case PAUSE, RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
+            case PAUSE, RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
         };
     }
@@ -165,7 +169,7 @@ public enum Admission {
             case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE -> BUSY;
             case UPGRADE -> NOT_READY;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
-            case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT -> ALLOWED;
+            case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, RECORD, ABORT -> ALLOWED;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
         };
@@ -176,7 +180,7 @@ public enum Admission {
             case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE, ROTATE -> BUSY;
             case UPGRADE -> NOT_READY;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
-            case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT -> ALLOWED;
+            case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, RECORD, ABORT -> ALLOWED;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
         };
@@ -187,7 +191,7 @@ public enum Admission {
             case ABORT -> ALLOWED;
             case RELEASE, RESUME, REMOVE_CLUSTER, FAILOVER -> BY_PHASE;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, SWITCHOVER, PAUSE -> BUSY;
-            case HANDS_OFF, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE, UPGRADE -> BUSY;
+            case HANDS_OFF, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE, UPGRADE -> BUSY;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> BUSY;
             case SITE_SWITCH -> BUSY;
         };
@@ -198,7 +202,7 @@ public enum Admission {
             case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE, UPGRADE -> BUSY;
             case REMOVE_CLUSTER -> SUPERSEDES;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
-            case PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT, UPGRADE_DECISION -> ALLOWED;
+            case PAUSE, RESUME, RESTART_OR_REINIT, NOTE, RECORD, ABORT, UPGRADE_DECISION -> ALLOWED;
             case BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
         };
@@ -208,7 +212,7 @@ public enum Admission {
         return switch (requested) {
             case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE, UPGRADE -> BUSY;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
-            case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT -> ALLOWED;
+            case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, RECORD, ABORT -> ALLOWED;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
         };
@@ -219,7 +223,7 @@ public enum Admission {
             case ABORT, REMOVE_CLUSTER, UPGRADE_DECISION -> ALLOWED;
             case FAILOVER -> BY_PHASE;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, RELEASE, SWITCHOVER -> BUSY;
-            case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE -> BUSY;
+            case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD -> BUSY;
             case DUE, UPGRADE, BACKUP, JOB, RESTORE, ROTATE -> BUSY;
             case SITE_SWITCH -> BUSY;
         };
@@ -230,7 +234,7 @@ public enum Admission {
             case RELEASE, UPGRADE -> BUSY;
             case RESTART_OR_REINIT, RESTORE -> there ? NOT_READY : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
-            case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE -> ALLOWED;
+            case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE, RECORD -> ALLOWED;
             case DUE, ABORT, UPGRADE_DECISION, BACKUP, JOB, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
         };
@@ -242,7 +246,7 @@ public enum Admission {
             case UPGRADE -> NOT_READY;
             case RESTART_OR_REINIT, RESTORE -> there ? NOT_READY : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
-            case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE -> ALLOWED;
+            case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE, RECORD -> ALLOWED;
             case DUE, ABORT, UPGRADE_DECISION, BACKUP, JOB, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
         };
@@ -253,7 +257,7 @@ public enum Admission {
             case ABORT, APPLY, ADOPT -> ALLOWED;
             case REMOVE_CLUSTER, FAILOVER -> BY_PHASE;
             case ADD_INSTANCE, REMOVE_INSTANCE, RELEASE, SWITCHOVER, PAUSE -> NOT_READY;
-            case HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE -> NOT_READY;
+            case HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE -> NOT_READY;
             case UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
             case SITE_SWITCH -> NOT_READY;
         };
@@ -264,8 +268,18 @@ public enum Admission {
             case ABORT, ADOPT -> ALLOWED;
             case REMOVE_CLUSTER -> BY_PHASE;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, RELEASE, SWITCHOVER, FAILOVER -> NOT_READY;
-            case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE -> NOT_READY;
+            case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD -> NOT_READY;
             case DUE, UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
+            case SITE_SWITCH -> NOT_READY;
+        };
+    }
+
+    private static Admission duringHandsOff(Requested requested) {
+        return switch (requested) {
+            case RESUME, RELEASE, ABORT, RECORD -> ALLOWED;
+            case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> NOT_READY;
+            case PAUSE, HANDS_OFF, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE -> NOT_READY;
+            case UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
             case SITE_SWITCH -> NOT_READY;
         };
     }

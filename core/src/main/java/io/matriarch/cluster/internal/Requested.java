@@ -20,7 +20,7 @@ public enum Requested {
     RESUME,
     RESTART_OR_REINIT,
     ROLLING_RESTART,
-    /** Stops and starts nothing: a reload, a change of the schedule, the end of a rolling restart, a recorded refusal. */
+    /** Stops and starts nothing: a reload, a new schedule, the end of a rolling restart. */
     NOTE,
     /** A scheduled operation has come due. Its command is admitted as well. */
     DUE,
@@ -34,7 +34,9 @@ public enum Requested {
     JOB,
     ROTATE,
     /** A planned switch of sites. Its later steps wait for the cluster themselves, and count as a {@link #NOTE}. */
-    SITE_SWITCH;
+    SITE_SWITCH,
+    /** Needs no agent: a cancelled schedule, a recorded refusal. */
+    RECORD;
 
     public static Requested of(ClusterCommand command) {
         return switch (command) {
@@ -50,7 +52,8 @@ public enum Requested {
             case ClusterCommand.Resume _ -> RESUME;
             case ClusterCommand.Restart _, ClusterCommand.Reinit _ -> RESTART_OR_REINIT;
             case ClusterCommand.Maintain maintain -> maintain.due().isPresent() ? NOTE : of(maintain.what());
-            case ClusterCommand.CancelSchedule _, ClusterCommand.AbortRestart _, ClusterCommand.Unsupported _ -> NOTE;
+            case ClusterCommand.CancelSchedule _, ClusterCommand.Unsupported _ -> RECORD;
+            case ClusterCommand.AbortRestart _ -> NOTE;
             case ClusterCommand.Abort _ -> ABORT;
             case ClusterCommand.UpgradeMajor upgrade ->
                 upgrade.request() instanceof UpgradeRequest.Start ? UPGRADE : UPGRADE_DECISION;

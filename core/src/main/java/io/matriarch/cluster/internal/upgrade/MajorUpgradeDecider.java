@@ -1,7 +1,9 @@
 package io.matriarch.cluster.internal.upgrade;
 
 import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.RunningOperations;
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.cluster.internal.common.LostHosts;
@@ -59,26 +61,26 @@ public final class MajorUpgradeDecider {
     }
 
     /** What keeps the cluster from going offline now, a reason each. */
-    static List<String> obstacles(ClusterState state, Observations seen) {
+    static List<String> obstacles(ClusterState state, Observations seen, Instant now) {
         var reasons = new ArrayList<String>();
-        if (state.handsOff().isPresent()) {
-            reasons.add("it is paused with --hands-off");
-        }
+        RunningOperations.refusal(
+                        DecisionContext.preview(state, seen, now),
+                        Requested.UPGRADE,
+                        other -> !(other instanceof UpgradeOperation))
+                .map(refusal -> refusal instanceof Refusal.NotReady(var _, var why) ? why : refusal.sentence())
+                .ifPresent(reasons::add);
         if (seen.key() instanceof LeaderKey.Unknown) {
             reasons.add("etcd is unreachable");
         }
         for (var instance : state.instances().values()) {
             if (seen.node(instance.id()).word().isEmpty()) {
                 reasons.add("the agent of %s is unreachable".formatted(instance.id()));
-            } else if (instance.task().isPresent()) {
-                reasons.add("a %s of %s is in progress"
-                        .formatted(instance.task().get().kind().word(), instance.id()));
             } else if (!state.isLedBy(instance.id()) && !StandbyCondition.isInPlace(state, seen, instance)) {
                 reasons.add(instance.id() + " does not stream");
             }
         }
         if (reasons.isEmpty() && !ClusterCondition.isAllWell(state, seen)) {
-            reasons.add("its primary is unhealthy, or another operation is in progress");
+            reasons.add("its primary is unhealthy, or a standby has not joined");
         }
         return reasons;
     }
@@ -88,7 +90,7 @@ public final class MajorUpgradeDecider {
             return notReady("it is a standby cluster of %s; upgrade the upstream, then build it again"
                     .formatted(state.upstream().orElseThrow()));
         }
-        var obstacles = obstacles(state, seen);
+        var obstacles = obstacles(state, seen, now);
         if (!obstacles.isEmpty()) {
             return notReady(String.join("; ", obstacles));
         }

@@ -157,7 +157,7 @@ public final class MajorUpgradeProgress {
     }
 
     private List<ClusterEvent> goOffline() {
-        var obstacles = MajorUpgradeDecider.obstacles(state, seen);
+        var obstacles = MajorUpgradeDecider.obstacles(state, seen, now);
         if (!upgrade.results().keySet().equals(state.instances().keySet())
                 || plan.fallback().filter(id -> state.instance(id).isEmpty()).isPresent()) {
             return refuse("the members have changed since the check");

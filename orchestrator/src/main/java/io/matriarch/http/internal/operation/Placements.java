@@ -2,6 +2,8 @@ package io.matriarch.http.internal.operation;
 
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.RunningOperations;
+import io.matriarch.cluster.internal.Requested;
 import io.matriarch.http.internal.route.Bodies;
 import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Journal;
@@ -13,8 +15,6 @@ import io.matriarch.inventory.internal.HostLookup;
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
-import io.matriarch.protocol.cluster.Lifecycle;
-import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
@@ -259,10 +259,8 @@ public final class Placements {
         // These would refuse the command, and keep what they have.
         var frozen = views.stream()
                 .map(ClusterView::state)
-                .filter(state -> state.lifecycle() != Lifecycle.MANAGED
-                        || state.handsOff().isPresent()
-                        || state.handover().isPresent()
-                        || MajorUpgrade.isOffline(state))
+                .filter(state ->
+                        RunningOperations.refusal(state, Requested.APPLY).isPresent())
                 .map(ClusterState::name)
                 .collect(Collectors.toSet());
         taken.removeIf(request.releases().and(claim -> !frozen.contains(claim.cluster())));
