@@ -734,6 +734,7 @@ export interface ReplayedClusterState {
   siteSwitch?: ReplayedSiteSwitch;
   givenUp?: ReplayedGivenUp;
   catalog?: ReplayedCatalogState;
+  etcdMove?: ReplayedEtcdMove;
 }
 
 export interface ReplayedDatabaseDetails {
@@ -813,6 +814,16 @@ export interface ReplayedDrillSpecAssertion {
   database: string;
   sql: string;
 }
+
+export interface ReplayedEtcdMove {
+  operation: string;
+  to: string[];
+  phase: ReplayedEtcdMovePhase;
+  since: string;
+  obstacle?: string;
+}
+
+export type ReplayedEtcdMovePhase = "INVITING" | "MOVING" | "CANCELLING";
 
 export interface ReplayedFarewell {
   kind: ReplayedFarewellKind;

@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.StanzaTakeover;
 import io.matriarch.cluster.internal.catalog.CatalogDecisions;
+import io.matriarch.cluster.internal.etcd.EtcdMoveOperation;
 import io.matriarch.cluster.internal.job.JobDecider;
 import io.matriarch.cluster.internal.journal.AdoptionProgress;
 import io.matriarch.cluster.internal.journal.EarlierData;
@@ -243,6 +244,8 @@ public final class ClusterDecider {
             return refused(new Refusal.NotReady(state.name(), unknownDrop.get()));
         }
         CatalogDecisions.onApply(state, settings, spec, now).ifPresent(events::add);
+        spec.etcdDestination()
+                .ifPresent(to -> events.add(EtcdMoveOperation.start(new DecisionContext(state, seen, now, ids), to)));
         var rollout = rollout(after(events), events);
         var next = after(events);
         var promotion = Promotion.event(next, seen, now, ids).filter(_ -> !JournalGap.exists(state, seen));

@@ -7,6 +7,7 @@ import io.matriarch.cluster.internal.Operation.Exit;
 import io.matriarch.cluster.internal.OperationStatus;
 import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.etcd.EtcdMoveOperation;
 import io.matriarch.cluster.internal.handover.HandoverOperation;
 import io.matriarch.cluster.internal.job.JobOperation;
 import io.matriarch.cluster.internal.rollout.CommitWarning;
@@ -45,6 +46,7 @@ public final class RunningOperations {
             RolloutOperation::in,
             TaskOperation::in,
             RotationOperation::in,
+            EtcdMoveOperation::in,
             PendingFailover::in,
             CommitWait::in,
             JobOperation::in,

@@ -121,6 +121,7 @@ public final class RecordedInputs {
                 inputs.majorUpgrade(),
                 Optional.empty(),
                 inputs.givenUp(),
+                Optional.empty(),
                 Optional.empty());
     }
 }

@@ -2,6 +2,7 @@ package io.matriarch.lease;
 
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,11 @@ public interface LeaderWatch extends AutoCloseable {
 
         /** The cluster's settings now, which may declare other endpoints or credentials. */
         default void configure(ClusterSettings settings) {}
+
+        /** Attempts the recorded phase of a move to the etcd that {@code settings} declare, and tells {@code done} once, from any thread. */
+        default void attempt(EtcdMove move, ClusterSettings settings, Consumer<EtcdMove.Outcome> done) {
+            done.accept(new EtcdMove.Outcome.Waiting(Optional.of("this orchestrator knows only one etcd")));
+        }
 
         /** The cluster was removed; the next one of its name may be in another etcd. */
         default void forget() {}

@@ -21,6 +21,7 @@ import akka.persistence.typed.javadsl.SignalHandler;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.BackupCalendar;
 import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.cluster.internal.etcd.EtcdMoveDriver;
 import io.matriarch.cluster.internal.handover.HandoverDriver;
 import io.matriarch.cluster.internal.rollout.CommitWarning;
 import io.matriarch.cluster.internal.site.SiteCourier;
@@ -148,6 +149,7 @@ public final class ClusterActor
     private long lives;
     private Crew crew;
     private HandoverDriver handovers;
+    private EtcdMoveDriver etcdMoves;
     private SiteCourier courier;
     private Observations seen;
     private Optional<LeaderWatch.Subscription> watch = Optional.empty();
@@ -175,6 +177,7 @@ public final class ClusterActor
         this.seen = Observations.none(clock.instant());
         this.crew = crew();
         this.handovers = new HandoverDriver(surroundings.handovers(), inActor());
+        this.etcdMoves = new EtcdMoveDriver(inActor());
         this.courier = new SiteCourier(others, inActor());
     }
 
@@ -290,6 +293,7 @@ public final class ClusterActor
         caughtUpTo = lastSequenceNumber(context);
         crew = crew();
         handovers = new HandoverDriver(surroundings.handovers(), inActor());
+        etcdMoves = new EtcdMoveDriver(inActor());
         courier = new SiteCourier(others, inActor());
         askedAt = java.time.Instant.MIN;
         calendar = BackupCalendar.from(clock.instant());
@@ -523,13 +527,27 @@ public final class ClusterActor
             if (!every.equals(tickEvery)) {
                 tick(every);
             }
-            return Effect().noReply();
+            return advanceEtcdMove(state, now);
         }
         // What is needed is asked for once the events are in the journal, for it may be a fence: then a tick leads here
         // again.
         return Effect()
                 .persist(reaction.events())
                 .thenRun((ClusterState next) -> onPersisted(reaction.events()))
+                .thenNoReply();
+    }
+
+    private ReplyEffect<ClusterEvent, ClusterState> advanceEtcdMove(ClusterState state, java.time.Instant now) {
+        var event =
+                watch.flatMap(etcd -> etcdMoves.react(new DecisionContext(state, seen, now, surroundings.ids()), etcd));
+        if (event.isEmpty()) {
+            return Effect().noReply();
+        }
+        // The endpoints for the agents have changed.
+        crew.remindOfDeclaration();
+        return Effect()
+                .persist(event.get())
+                .thenRun((ClusterState next) -> onPersisted(List.of(event.get())))
                 .thenNoReply();
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.server;
 
+import io.matriarch.dcs.internal.EtcdChanges;
 import io.matriarch.dcs.internal.EtcdSettings;
 import io.matriarch.lease.EtcdCaller;
 import io.matriarch.lease.EtcdLeaderWatch;
@@ -14,6 +15,7 @@ import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.runtime.Ticker;
 import java.io.UncheckedIOException;
@@ -38,14 +40,16 @@ final class ClusterEtcds implements LeaderWatch, EtcdCaller.Source {
 
     private final EtcdPool pool;
     private final EtcdSettings etcds;
+    private final EtcdChanges changes;
     private final Ticker ticker;
     private final Map<ClusterName, Watched> watched = new ConcurrentHashMap<>();
 
-    ClusterEtcds(EtcdSettings etcds, Ticker ticker) {
+    ClusterEtcds(EtcdChanges changes, Ticker ticker) {
+        this.changes = changes;
+        this.etcds = changes.settings();
         var server = etcds.server().get();
         this.shared = new EtcdLeaderWatch(server, ticker);
         this.pool = new EtcdPool(server, ticker);
-        this.etcds = etcds;
         this.ticker = ticker;
     }
 
@@ -83,6 +87,17 @@ final class ClusterEtcds implements LeaderWatch, EtcdCaller.Source {
                     || !before.named().equals(next.named())) {
                 follower.wake();
             }
+        }
+
+        @Override
+        public void attempt(EtcdMove move, ClusterSettings recorded, Consumer<EtcdMove.Outcome> done) {
+            Thread.ofVirtual().name("etcd-move").start(() -> {
+                var outcome = changes.attempt(cluster, recorded, move);
+                if (!(outcome instanceof EtcdMove.Outcome.Waiting)) {
+                    follower.wake();
+                }
+                done.accept(outcome);
+            });
         }
 
         @Override

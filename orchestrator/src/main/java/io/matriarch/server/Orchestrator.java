@@ -127,7 +127,8 @@ public final class Orchestrator implements AutoCloseable {
         var authority = settings.tls().authority(secrets, InstantSource.system().instant(), SecureChance.system());
         trustedPem = authority.trustedPem();
         var etcds = new EtcdSettings(etcd, secrets);
-        var leaders = keep(new ClusterEtcds(etcds, Ticker.system()));
+        var etcdChanges = new EtcdChanges(etcd, etcds, new RandomIds(), Ticker.system(), Pause.real());
+        var leaders = keep(new ClusterEtcds(etcdChanges, Ticker.system()));
         var guard = new ConfigurationGuard(secrets, eventLog::anyState, InstantSource.system(), authority);
         var connector = keep(new SshConnector(
                 settings.ssh(), settings.installation(), secrets, guard, leaders::declared, Ticker.system()));
@@ -170,8 +171,7 @@ public final class Orchestrator implements AutoCloseable {
                                 new SurveyingPlanner(
                                         hosts, leaders, settings.installation().etcd(), blocking),
                                 Optional.of(connector.repositoryHosts()),
-                                Optional.of(
-                                        new EtcdChanges(etcd, etcds, new RandomIds(), Ticker.system(), Pause.real())))),
+                                Optional.of(etcdChanges))),
                 "the HTTP API cannot listen on %s:%d"
                         .formatted(settings.http().host(), settings.http().port()));
         parts.push(() -> await(http.stop(), "the HTTP API did not stop"));

@@ -21,6 +21,8 @@ import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.event.DiskStageReached;
+import io.matriarch.protocol.event.EtcdMoveAdvanced;
+import io.matriarch.protocol.event.EtcdMoveEnded;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -141,6 +143,9 @@ public final class EventSentences {
             case CatalogChangeOrdered e -> CatalogSentences.of(e);
             case CatalogChanged e -> CatalogSentences.of(e);
             case CatalogChangeAbandoned e -> CatalogSentences.of(e);
+            case EtcdMoveAdvanced e ->
+                "%s waits for %s".formatted(e.move().title(), e.move().waitsFor());
+            case EtcdMoveEnded e -> e.summary();
             case CatalogRepaired e -> CatalogSentences.of(e);
             case ArchiveGapFound e -> e.gap().sentence();
             case InstanceHealthChanged e ->
@@ -284,6 +289,7 @@ public final class EventSentences {
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _ -> List.of();
             case SiteSwitchAdvanced _, SiteSwitchEnded _, SiteRoleChanged _ -> List.of();
             case JobStarted _, PageDamageChanged _, SystemRestored _, ArchiveGapFound _ -> List.of();
+            case EtcdMoveAdvanced _, EtcdMoveEnded _ -> List.of();
             case CatalogChangeOrdered _, CatalogChangeAbandoned _, CatalogRepaired _ -> List.of();
             case CatalogChanged e -> CatalogSentences.details(e);
             case BranchOpened e -> IntegritySentences.details(e.result());

@@ -24,6 +24,8 @@ import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.event.DiskStageReached;
+import io.matriarch.protocol.event.EtcdMoveAdvanced;
+import io.matriarch.protocol.event.EtcdMoveEnded;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -105,6 +107,7 @@ import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.catalog.CatalogOrder;
 import io.matriarch.protocol.internal.catalog.CatalogReport;
 import io.matriarch.protocol.internal.disk.DiskStep;
+import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.internal.site.SiteRecord;
@@ -349,6 +352,15 @@ public final class SampleEvents {
                         at(31)),
                 new CatalogChangeAbandoned(
                         "the cluster is being restored", catalogOrder().drops(), at(31)),
+                new EtcdMoveAdvanced(
+                        new EtcdMove(
+                                operation(40),
+                                List.of("https://10.0.0.9:2379"),
+                                EtcdMove.Phase.INVITING,
+                                at(30),
+                                Optional.of("etcd is unreachable")),
+                        at(31)),
+                new EtcdMoveEnded(operation(40), false, "the move was cancelled", at(31)),
                 new CatalogRepaired(
                         ONE, new CatalogReport.Repair(at(30), List.of("ALTER ROLE postgres LOGIN")), at(31)),
                 new SystemRestored(operation(32), ONE, new SystemIdentifier("7268616322854375441"), 14, at(31)),

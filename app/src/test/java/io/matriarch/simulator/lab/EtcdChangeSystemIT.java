@@ -129,11 +129,41 @@ final class EtcdChangeSystemIT {
         assertThat(apply(List.of(), other).output()).contains("--move-etcd", "nothing was changed");
         assertThat(apply(List.of("--move-etcd", "--dry-run"), other).output()).contains("move to the etcd");
         assertThat(etcdctl(other, "get", "--prefix", "/")).isBlank();
+        cancelAMoveThatThePrimaryCannotMake();
 
         assertThat(apply(List.of("--move-etcd", "--no-wait"), other).exitCode()).isZero();
 
         lab.crash(REPLACEMENT);
+        lab.await("the end of the move", () -> !operations().contains("etcd-move"));
         awaitInUse(other, 1, 2);
+    }
+
+    /** One mode cancels with {@code abort}, the other with the previous inventory. */
+    private void cancelAMoveThatThePrimaryCannotMake() {
+        Programs.output(List.of("ip", "-n", net.node(1), "route", "add", "unreachable", other));
+        assertThat(apply(List.of("--move-etcd", "--no-wait"), other).output()).contains("has not moved yet");
+        assertThat(operations()).contains("etcd-move", "the primary's agent to copy the keys", "matriarch abort");
+        assertThat(permit()).isNotBlank();
+
+        if (rpo == 0) {
+            assertThat(lab.matriarch("abort", "pg-live", "etcd-move").exitCode())
+                    .isZero();
+        } else {
+            applied(replacement);
+        }
+
+        assertThat(operations()).doesNotContain("etcd-move");
+        assertThat(permit()).isBlank();
+        Programs.output(List.of("ip", "-n", net.node(1), "route", "del", "unreachable", other));
+        assertThat(apply(List.of(), other).output()).contains("--move-etcd", "nothing was changed");
+    }
+
+    private String permit() {
+        return etcdctl(replacement, "--user=root:first-secret", "get", "/pg/pg-live/move");
+    }
+
+    private String operations() {
+        return lab.matriarch("operations", "pg-live").output();
     }
 
     private void changeThePassword() throws InterruptedException {

@@ -47,7 +47,8 @@ public enum Admission {
         OUTDATED_JOURNAL,
         CLUSTER_REMOVAL,
         /** No operation, but a pause in which agents carry nothing out. A command that changes nothing is not refused for it. */
-        HANDS_OFF
+        HANDS_OFF,
+        ETCD_MOVE
     }
 
     /**
@@ -75,6 +76,7 @@ public enum Admission {
             case UPGRADE_ENDED -> duringUpgradeEnded(requested, there);
             case OUTDATED_JOURNAL -> duringOutdatedJournal(requested);
             case CLUSTER_REMOVAL -> duringClusterRemoval(requested);
+            case ETCD_MOVE -> duringEtcdMove(requested);
             case HANDS_OFF -> duringHandsOff(requested);
         };
     }
@@ -86,7 +88,7 @@ public enum Admission {
             case UPGRADE, ROTATE -> NOT_READY;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, PAUSE, RESUME -> ALLOWED;
             case NOTE, RECORD, ABORT, UPGRADE_DECISION -> ALLOWED;
-            case SITE_SWITCH -> BUSY;
+            case SITE_SWITCH, MOVE_ETCD -> BUSY;
         };
     }
 
@@ -99,6 +101,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
+            case MOVE_ETCD -> ALLOWED;
         };
     }
 
@@ -113,6 +116,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> SUPERSEDES;
+            case MOVE_ETCD -> ALLOWED;
         };
     }
 
@@ -125,6 +129,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, FAILOVER, PAUSE -> ALLOWED;
             case RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
+            case MOVE_ETCD -> ALLOWED;
         };
     }
 
@@ -138,6 +143,7 @@ public enum Admission {
             case RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE, ABORT, UPGRADE_DECISION, BACKUP, ROTATE ->
                 ALLOWED;
             case SITE_SWITCH -> BUSY;
+            case MOVE_ETCD -> ALLOWED;
         };
     }
 
@@ -149,7 +155,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, ADOPT, SWITCHOVER, FAILOVER, PAUSE, RESUME, HANDS_OFF, UPGRADE -> ALLOWED;
             case RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE, ABORT, UPGRADE_DECISION -> ALLOWED;
             case BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
-            case SITE_SWITCH -> ALLOWED;
+            case SITE_SWITCH, MOVE_ETCD -> ALLOWED;
         };
     }
 
@@ -161,6 +167,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
+            case MOVE_ETCD -> ALLOWED;
         };
     }
 
@@ -172,6 +179,7 @@ public enum Admission {
             case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, RECORD, ABORT -> ALLOWED;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
+            case MOVE_ETCD -> ALLOWED;
         };
     }
 
@@ -183,6 +191,7 @@ public enum Admission {
             case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, RECORD, ABORT -> ALLOWED;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
+            case MOVE_ETCD -> ALLOWED;
         };
     }
 
@@ -193,7 +202,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, SWITCHOVER, PAUSE -> BUSY;
             case HANDS_OFF, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE, UPGRADE -> BUSY;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> BUSY;
-            case SITE_SWITCH -> BUSY;
+            case SITE_SWITCH, MOVE_ETCD -> BUSY;
         };
     }
 
@@ -204,7 +213,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, RESTART_OR_REINIT, NOTE, RECORD, ABORT, UPGRADE_DECISION -> ALLOWED;
             case BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
-            case SITE_SWITCH -> BUSY;
+            case SITE_SWITCH, MOVE_ETCD -> BUSY;
         };
     }
 
@@ -214,7 +223,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, RECORD, ABORT -> ALLOWED;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
-            case SITE_SWITCH -> BUSY;
+            case SITE_SWITCH, MOVE_ETCD -> BUSY;
         };
     }
 
@@ -225,7 +234,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, RELEASE, SWITCHOVER -> BUSY;
             case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD -> BUSY;
             case DUE, UPGRADE, BACKUP, JOB, RESTORE, ROTATE -> BUSY;
-            case SITE_SWITCH -> BUSY;
+            case SITE_SWITCH, MOVE_ETCD -> BUSY;
         };
     }
 
@@ -236,7 +245,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE, RECORD -> ALLOWED;
             case DUE, ABORT, UPGRADE_DECISION, BACKUP, JOB, ROTATE -> ALLOWED;
-            case SITE_SWITCH -> BUSY;
+            case SITE_SWITCH, MOVE_ETCD -> BUSY;
         };
     }
 
@@ -248,7 +257,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE, RECORD -> ALLOWED;
             case DUE, ABORT, UPGRADE_DECISION, BACKUP, JOB, ROTATE -> ALLOWED;
-            case SITE_SWITCH -> BUSY;
+            case SITE_SWITCH, MOVE_ETCD -> BUSY;
         };
     }
 
@@ -259,7 +268,7 @@ public enum Admission {
             case ADD_INSTANCE, REMOVE_INSTANCE, RELEASE, SWITCHOVER, PAUSE -> NOT_READY;
             case HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE -> NOT_READY;
             case UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
-            case SITE_SWITCH -> NOT_READY;
+            case SITE_SWITCH, MOVE_ETCD -> NOT_READY;
         };
     }
 
@@ -270,7 +279,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, RELEASE, SWITCHOVER, FAILOVER -> NOT_READY;
             case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD -> NOT_READY;
             case DUE, UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
-            case SITE_SWITCH -> NOT_READY;
+            case SITE_SWITCH, MOVE_ETCD -> NOT_READY;
         };
     }
 
@@ -280,7 +289,16 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> NOT_READY;
             case PAUSE, HANDS_OFF, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE -> NOT_READY;
             case UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
-            case SITE_SWITCH -> NOT_READY;
+            case SITE_SWITCH, MOVE_ETCD -> NOT_READY;
+        };
+    }
+
+    private static Admission duringEtcdMove(Requested requested) {
+        return switch (requested) {
+            case RELEASE, UPGRADE -> BUSY;
+            case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
+            case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE -> ALLOWED;
+            case ABORT, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE, SITE_SWITCH, MOVE_ETCD -> ALLOWED;
         };
     }
 }

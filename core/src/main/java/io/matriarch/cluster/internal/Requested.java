@@ -36,11 +36,13 @@ public enum Requested {
     /** A planned switch of sites. Its later steps wait for the cluster themselves, and count as a {@link #NOTE}. */
     SITE_SWITCH,
     /** Needs no agent: a cancelled schedule, a recorded refusal. */
-    RECORD;
+    RECORD,
+    /** An {@code apply} that moves the cluster to another etcd. */
+    MOVE_ETCD;
 
     public static Requested of(ClusterCommand command) {
         return switch (command) {
-            case ClusterCommand.Apply _ -> APPLY;
+            case ClusterCommand.Apply apply -> apply.spec().etcdDestination().isPresent() ? MOVE_ETCD : APPLY;
             case ClusterCommand.AddInstance _ -> ADD_INSTANCE;
             case ClusterCommand.RemoveInstance _ -> REMOVE_INSTANCE;
             case ClusterCommand.RemoveCluster _ -> REMOVE_CLUSTER;

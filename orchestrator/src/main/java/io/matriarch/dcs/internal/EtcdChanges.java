@@ -1,5 +1,7 @@
 package io.matriarch.dcs.internal;
 
+import io.matriarch.cluster.RunningOperations;
+import io.matriarch.cluster.internal.Requested;
 import io.matriarch.inventory.Inventory;
 import io.matriarch.lease.internal.ClusterKeyspace;
 import io.matriarch.lease.internal.EtcdConnection;
@@ -11,6 +13,9 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.protocol.internal.etcd.EtcdMove;
+import io.matriarch.protocol.internal.etcd.EtcdMove.Outcome;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
@@ -20,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
@@ -27,7 +33,6 @@ import java.util.stream.Gatherers;
 public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator ids, Ticker ticker, Pause pause) {
 
     private static final int AT_ONCE = 128;
-    private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** What an inventory means for one cluster. */
@@ -45,6 +50,9 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
     /** Another etcd. */
     public record Move(ClusterName cluster, ClusterKeyspace keyspace, EtcdConnection from, EtcdConnection to)
             implements Finding {}
+
+    /** A move whose old etcd is sealed. It can only be finished, so it needs no admission. */
+    public record Sealed(Move move) implements Finding {}
 
     /** The inventory no longer declares the destination of a move that has begun. */
     public record Cancel(ClusterName cluster, ClusterKeyspace keyspace, EtcdConnection inUse) implements Finding {}
@@ -68,7 +76,7 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
                 from.filter(inUse -> !inUse.equals(to))
                         .map(inUse -> new Move(state.name(), ClusterKeyspace.of(state.name(), declared), inUse, to))
                         .ifPresent(move -> differing.add(() -> check(move, state, mayMove)));
-                var begun = settings.accepted(state.name());
+                var begun = state.etcdMove().map(EtcdMove::to).orElseGet(() -> settings.accepted(state.name()));
                 from.filter(inUse -> !begun.isEmpty()
                                 && !EtcdConnection.overlap(begun, inUse.endpoints())
                                 && !EtcdConnection.overlap(begun, to.endpoints()))
@@ -96,16 +104,16 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
             var refused = new Refused(state.name(), survey.obstacle());
             return switch (survey.verdict()) {
                 case USABLE, PRESUMED -> change(move, state, survey);
-                case VACANT -> List.of(mayMove ? unlessBusy(move, state) : refused);
+                case VACANT -> List.of(mayMove ? admitted(move, state) : refused);
                 case INVITED ->
                     List.of(
                             mayMove
-                                    ? unlessBusy(move, state)
+                                    ? admitted(move, state)
                                     : new Refused(
                                             state.name(),
                                             "a move to the etcd at %s has begun; continue with matriarch apply --move-etcd, or declare %s again"
                                                     .formatted(move.to(), move.from())));
-                case SEALED -> List.of(move);
+                case SEALED -> List.of(new Sealed(move));
                 // An outage of etcd does not block apply.
                 case UNREACHABLE ->
                     List.of(
@@ -155,17 +163,64 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
         return findings;
     }
 
-    private static Finding unlessBusy(Move move, ClusterState state) {
-        return state.change().isPresent()
-                        || state.handover().isPresent()
-                        || state.majorUpgrade().isPresent()
-                ? new Refused(
-                        state.name(),
-                        "cannot move to another etcd during a change of primary, an adoption, a release or a major upgrade")
-                : move;
+    /** Asks the admission table ahead of the cluster, so that a dry run shows a refusal and the inventory is refused whole. */
+    private Finding admitted(Move move, ClusterState state) {
+        // Only then does EtcdSettings keep the new endpoints from the agents until the invitation.
+        if (settings.stored(state.name()).isEmpty()) {
+            return new Refused(
+                    state.name(),
+                    "the orchestrator has not recorded the present etcd yet; retry when matriarch list shows the leader key");
+        }
+        if (EtcdConnection.overlap(move.from().endpoints(), move.to().endpoints())) {
+            return new Refused(
+                    state.name(),
+                    "the endpoints %s include one of the present etcd; declare only those of the new one"
+                            .formatted(move.to()));
+        }
+        return RunningOperations.refusal(state, Requested.MOVE_ETCD)
+                .<Finding>map(
+                        refusal -> new Refused(state.name(), "cannot move to another etcd: " + refusal.sentence()))
+                .orElse(move);
     }
 
-    /** Must precede the command: a new instance knows only the declared etcd, and must not acquire a leader key there. */
+    /** Attempts the phase of a move that the journal has recorded. It may be repeated, also by another orchestrator, and throws nothing. */
+    public Outcome attempt(ClusterName cluster, ClusterSettings recorded, EtcdMove move) {
+        try {
+            var inUse = settings.inUse(cluster, recorded);
+            if (EtcdConnection.overlap(inUse.endpoints(), move.to())) {
+                return new Outcome.Arrived();
+            }
+            var keyspace = ClusterKeyspace.of(cluster, recorded);
+            return switch (move.phase()) {
+                case INVITING -> {
+                    var to = settings.unchecked(cluster, recorded);
+                    var obstacle = EtcdConnection.overlap(to.endpoints(), move.to())
+                            ? invite(new Move(cluster, keyspace, inUse, to))
+                            : Optional.of(
+                                    "this orchestrator's configuration or the inventory declares the etcd at " + to);
+                    yield obstacle.isPresent()
+                            ? new Outcome.Waiting(obstacle)
+                            : accepting(cluster, to, new Outcome.Invited());
+                }
+                case MOVING -> new Outcome.Waiting(Optional.empty());
+                case CANCELLING -> {
+                    var obstacle = cancel(keyspace, inUse);
+                    yield obstacle.isPresent()
+                            ? new Outcome.Waiting(obstacle)
+                            : accepting(cluster, inUse, new Outcome.Cancelled());
+                }
+            };
+        } catch (RuntimeException failure) {
+            return new Outcome.Waiting(Optional.of("cannot apply the etcd settings: " + failure.getMessage()));
+        }
+    }
+
+    private Outcome accepting(ClusterName cluster, EtcdConnection next, Outcome outcome) {
+        settings.accept(cluster, next);
+        return outcome;
+    }
+
+    /** Must precede {@link EtcdSettings#accept}: a new instance must not acquire a leader key in the new etcd. Returns why it has failed. */
     public Optional<String> invite(Move move) {
         try (var transition = open(move)) {
             var survey = transition.survey();
@@ -181,7 +236,7 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
         }
     }
 
-    /** Must precede the command, which the primary's agent may never hear of. Returns why it has failed. */
+    /** Must precede the previous declaration, which the primary's agent may never hear of. Returns why it has failed. */
     public Optional<String> cancel(ClusterKeyspace keyspace, EtcdConnection staying) {
         try (var transition = new EtcdTransition(staying, staying, keyspace, ticker)) {
             transition.cancel();
@@ -193,10 +248,17 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
 
     /** Whether the keys are in the declared etcd within 20 s. */
     public boolean await(Move move) {
-        var deadline = Deadline.in(MOVE_TIMEOUT, ticker);
         try (var transition = open(move)) {
+            return await(EtcdMove.TIMEOUT, transition::hasArrived);
+        }
+    }
+
+    /** Whether {@code condition} comes true in time. */
+    public boolean await(Duration timeout, BooleanSupplier condition) {
+        var deadline = Deadline.in(timeout, ticker);
+        try {
             while (!deadline.hasPassed()) {
-                if (transition.hasArrived()) {
+                if (condition.getAsBoolean()) {
                     return true;
                 }
                 pause.pause(POLL);

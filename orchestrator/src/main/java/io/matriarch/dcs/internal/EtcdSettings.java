@@ -25,11 +25,16 @@ public record EtcdSettings(Supplier<EtcdChoice> server, SecretStore secrets) {
 
     /** Endpoints that have none in common with those in use count only once {@code apply} has checked them: they may be a copy's. */
     public EtcdConnection declared(ClusterName cluster, ClusterSettings settings) {
-        var declared = declared(cluster, settings, name -> secret(cluster, settings, name));
+        var declared = unchecked(cluster, settings);
         return stored(cluster)
                 .filter(inUse -> !EtcdConnection.overlap(inUse.endpoints(), declared.endpoints())
                         && !EtcdConnection.overlap(accepted(cluster), declared.endpoints()))
                 .orElse(declared);
+    }
+
+    /** What the journal and the server declare, whether or not it was accepted. */
+    EtcdConnection unchecked(ClusterName cluster, ClusterSettings settings) {
+        return declared(cluster, settings, name -> secret(cluster, settings, name));
     }
 
     /** The endpoints of the last change or move that {@code apply} has accepted. */

@@ -19,6 +19,8 @@ import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.event.DiskStageReached;
+import io.matriarch.protocol.event.EtcdMoveAdvanced;
+import io.matriarch.protocol.event.EtcdMoveEnded;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -142,6 +144,7 @@ public final class EventTags {
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _, PageDamageChanged _ ->
                 MEMBERSHIP;
             case JobStarted _, BranchOpened _, JobEnded _, ArchiveGapFound _, SystemRestored _ -> TASK;
+            case EtcdMoveAdvanced _, EtcdMoveEnded _ -> ADMINISTRATION;
             case CatalogChangeOrdered _, CatalogChanged _, CatalogChangeAbandoned _, CatalogRepaired _ ->
                 ADMINISTRATION;
             case StandbySetChosen e -> MEMBERSHIP;

@@ -21,6 +21,8 @@ import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.event.DiskStageReached;
+import io.matriarch.protocol.event.EtcdMoveAdvanced;
+import io.matriarch.protocol.event.EtcdMoveEnded;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -120,6 +122,8 @@ public final class EventManifests {
         name(CatalogChanged.class, "catalog-changed", 1);
         name(CatalogChangeAbandoned.class, "catalog-change-abandoned", 1);
         name(CatalogRepaired.class, "catalog-repaired", 1);
+        name(EtcdMoveAdvanced.class, "etcd-move-advanced", 1);
+        name(EtcdMoveEnded.class, "etcd-move-ended", 1);
         name(LeaderSuspected.class, "leader-suspected", 1);
         name(LeaderRecovered.class, "leader-recovered", 1);
         name(LeaderRestartOrdered.class, "leader-restart-ordered", 1);

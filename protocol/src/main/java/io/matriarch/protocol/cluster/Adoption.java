@@ -35,6 +35,7 @@ public record Adoption(
                 .endChange()
                 .trust()
                 .unscheduleAll()
+                .etcdMove(Optional.empty())
                 .rollout(rollout -> Rollout.begun(rollout.operation(), e.at()))
                 .rotation(state.rotation().filter(last -> last.running().isEmpty()))
                 .epoch(e.highestEpoch())

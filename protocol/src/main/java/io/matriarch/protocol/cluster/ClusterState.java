@@ -10,6 +10,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.catalog.CatalogState;
 import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -50,6 +51,7 @@ import java.util.stream.Stream;
  * @param siteSwitch its part in a change of direction between two sites
  * @param givenUp the WAL that members may discard; absent where there is none
  * @param catalog the open generation of its roles and databases
+ * @param etcdMove the move to another etcd that is in progress
  */
 public record ClusterState(
         ClusterName name,
@@ -78,7 +80,8 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MajorUpgrade> majorUpgrade,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteSwitch> siteSwitch,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<GivenUp> givenUp,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogState> catalog) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogState> catalog,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<EtcdMove> etcdMove) {
 
     /** One whose decisions have given up no WAL, and that has no generation of the catalog. */
     public ClusterState(
@@ -133,6 +136,7 @@ public record ClusterState(
                 handover,
                 majorUpgrade,
                 siteSwitch,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
     }

@@ -19,6 +19,8 @@ import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.event.DiskStageReached;
+import io.matriarch.protocol.event.EtcdMoveAdvanced;
+import io.matriarch.protocol.event.EtcdMoveEnded;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -127,6 +129,9 @@ final class Evolution {
             case ArchiveGapFound e -> IntegrityEvolution.on(state, e);
             case PageDamageChanged e -> IntegrityEvolution.on(state, e);
             case SystemRestored e -> IntegrityEvolution.on(state, e);
+            case EtcdMoveAdvanced e ->
+                state.but().etcdMove(Optional.of(e.move())).build();
+            case EtcdMoveEnded _ -> state.but().etcdMove(Optional.empty()).build();
             case CatalogChangeOrdered e ->
                 state.but().catalog(catalog -> catalog.after(e)).build();
             case CatalogChanged e ->
@@ -445,6 +450,7 @@ final class Evolution {
     private static ClusterState onRemovalStarted(ClusterState state, ClusterRemovalStarted e) {
         return state.but()
                 .lifecycle(Lifecycle.LEAVING)
+                .etcdMove(Optional.empty())
                 .endChange()
                 .endRollout()
                 .unscheduleAll()

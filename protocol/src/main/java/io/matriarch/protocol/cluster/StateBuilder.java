@@ -8,6 +8,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.catalog.CatalogState;
 import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Schedule;
@@ -41,6 +42,7 @@ final class StateBuilder {
     private final List<Schedule> schedules;
     private Optional<MajorUpgrade> majorUpgrade;
     private Optional<SiteSwitch> siteSwitch;
+    private Optional<EtcdMove> etcdMove;
     private Optional<CatalogState> catalog;
     private Optional<UpstreamSpec> upstream;
     private Optional<Timeline> spentTimeline;
@@ -70,6 +72,7 @@ final class StateBuilder {
         schedules = new ArrayList<>(from.scheduled());
         majorUpgrade = from.majorUpgrade();
         siteSwitch = from.siteSwitch();
+        etcdMove = from.etcdMove();
         catalog = from.catalog();
         upstream = from.upstream();
         spentTimeline = from.spentTimeline();
@@ -224,6 +227,11 @@ final class StateBuilder {
         return this;
     }
 
+    StateBuilder etcdMove(Optional<EtcdMove> move) {
+        etcdMove = move;
+        return this;
+    }
+
     StateBuilder catalog(UnaryOperator<CatalogState> step) {
         catalog = Optional.of(step.apply(catalog.orElse(CatalogState.NONE)))
                 .filter(next -> !next.equals(CatalogState.NONE));
@@ -316,6 +324,7 @@ final class StateBuilder {
                 majorUpgrade,
                 siteSwitch,
                 givenUp,
-                catalog);
+                catalog,
+                etcdMove);
     }
 }

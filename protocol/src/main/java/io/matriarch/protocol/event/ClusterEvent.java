@@ -31,6 +31,8 @@ public sealed interface ClusterEvent
                 CatalogChangeOrdered,
                 CatalogChanged,
                 CatalogChangeAbandoned,
+                EtcdMoveAdvanced,
+                EtcdMoveEnded,
                 CatalogRepaired,
                 LeaderSuspected,
                 LeaderRecovered,

@@ -15,16 +15,18 @@ import java.util.Optional;
  *
  * @param instances ordered by sequence number; each of this cluster, each on a node of its own, exactly one declared primary
  * @param findings what the plan of an {@code apply} has found on the primary; absent in an inventory
+ * @param etcdDestination the endpoints of another etcd that this {@code apply} moves the cluster to
  */
 public record ClusterSpec(
         ClusterName name,
         ClusterSettings settings,
         List<InstanceSpec> instances,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogFindings> findings) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogFindings> findings,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> etcdDestination) {
 
     /** As an inventory declares it. */
     public ClusterSpec(ClusterName name, ClusterSettings settings, List<InstanceSpec> instances) {
-        this(name, settings, instances, Optional.empty());
+        this(name, settings, instances, Optional.empty(), Optional.empty());
     }
 
     public ClusterSpec {
@@ -51,7 +53,12 @@ public record ClusterSpec(
 
     /** The same with what its plan has found. */
     public ClusterSpec with(CatalogFindings found) {
-        return new ClusterSpec(name, settings, instances, Optional.of(found));
+        return new ClusterSpec(name, settings, instances, Optional.of(found), etcdDestination);
+    }
+
+    /** The same with a move to the etcd at those endpoints. */
+    public ClusterSpec movingTo(List<String> etcd) {
+        return new ClusterSpec(name, settings, instances, findings, Optional.of(List.copyOf(etcd)));
     }
 
     /** The instance that leads at the start. */

@@ -19,6 +19,8 @@ import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.event.DiskStageReached;
+import io.matriarch.protocol.event.EtcdMoveAdvanced;
+import io.matriarch.protocol.event.EtcdMoveEnded;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -92,6 +94,7 @@ import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.catalog.CatalogOrder;
 import io.matriarch.protocol.internal.catalog.CatalogReport;
 import io.matriarch.protocol.internal.disk.DiskStep;
+import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.internal.site.SiteRecord;
@@ -376,6 +379,16 @@ final class RandomEvents {
                         d.at());
             case 72 -> new CatalogChangeAbandoned("restored", List.of(), d.at());
             case 73 -> new CatalogRepaired(d.id(), new CatalogReport.Repair(d.at(), List.of("GRANT")), d.at());
+            case 74 ->
+                new EtcdMoveAdvanced(
+                        new EtcdMove(
+                                d.operationId(),
+                                List.of("http://10.0.0.9:2379"),
+                                EtcdMove.Phase.MOVING,
+                                d.at(),
+                                Optional.empty()),
+                        d.at());
+            case 75 -> new EtcdMoveEnded(d.operationId(), true, "moved", d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };
     }

@@ -19,6 +19,8 @@ import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.event.DiskStageReached;
+import io.matriarch.protocol.event.EtcdMoveAdvanced;
+import io.matriarch.protocol.event.EtcdMoveEnded;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -104,6 +106,9 @@ public sealed interface OperationEnd {
             case SiteSwitchEnded e ->
                 e.succeeded() ? done(operation, e.operation()) : failed(operation, e.operation(), e.summary());
             case SiteSwitchAdvanced _, SiteRoleChanged _ -> Optional.empty();
+            case EtcdMoveEnded e ->
+                e.succeeded() ? done(operation, e.operation()) : failed(operation, e.operation(), e.summary());
+            case EtcdMoveAdvanced _ -> Optional.empty();
             case RolloutCompleted e -> done(operation, e.operation());
             case RolloutAbandoned e -> failed(operation, e.operation(), e.reason());
             case PasswordRotationCompleted e -> done(operation, e.operation());

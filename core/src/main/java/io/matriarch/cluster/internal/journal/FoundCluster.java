@@ -25,6 +25,7 @@ import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.discard.FoundHistory;
 import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.discard.LastLeader;
+import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.spec.Schedule;
 import io.matriarch.protocol.spec.UpstreamSpec;
@@ -311,6 +312,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
                                 .map(Rollout::operation)
                                 .stream(),
                         state.scheduled().stream().map(Schedule::id),
+                        state.etcdMove().map(EtcdMove::operation).stream(),
                         state.rotation().flatMap(PasswordRotation::running).stream())
                 .flatMap(operations -> operations)
                 .toList();

@@ -6,7 +6,6 @@ import io.matriarch.http.internal.route.Journal;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
-import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
@@ -91,12 +90,12 @@ final class ApplyCommands {
     private CompletionStage<CommandAnswer> propose(DeclaredCluster declared) {
         return secrets.propose(
                 new DeclaredSecrets.Sources(declared, upstream(declared), Map.of()),
-                spec -> etcd.around(spec.name(), journal, () -> gateway.execute(spec.name(), command(spec), by)));
+                spec -> etcd.apply(withFindings(spec), gateway, by, journal));
     }
 
-    private ClusterCommand command(ClusterSpec spec) {
+    private ClusterSpec withFindings(ClusterSpec spec) {
         var drift = drifts.get(spec.name());
-        return new ClusterCommand.Apply(drift == null ? spec : spec.with(drift.findings()));
+        return drift == null ? spec : spec.with(drift.findings());
     }
 
     private Optional<ClusterName> upstream(DeclaredCluster declared) {

@@ -1,6 +1,8 @@
 package io.matriarch.http.internal.inventory;
 
+import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.internal.etcd.EtcdMoveOperation;
 import io.matriarch.dcs.internal.EtcdChanges;
 import io.matriarch.dcs.internal.EtcdChanges.Cancel;
 import io.matriarch.dcs.internal.EtcdChanges.Move;
@@ -10,17 +12,24 @@ import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.inventory.InventoryError;
 import io.matriarch.lease.internal.EtcdConnection;
+import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.etcd.EtcdMove;
+import io.matriarch.protocol.spec.ClusterSpec;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** What one {@code apply} changes of the etcd of running clusters. */
 record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) {
+
+    /** For the journal to record the end of a move. */
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
 
     /** @throws Rejection if the inventory must not be applied */
     EtcdPlan orRefuse(String file) {
@@ -39,7 +48,7 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
                 .forEach(change -> step.accept(
                         change.cluster(),
                         "reconnect to etcd at %s with the declared credentials".formatted(change.to())));
-        only(Move.class).forEach(move -> step.accept(move.cluster(), "move to the etcd at " + move.to()));
+        moves().forEach(move -> step.accept(move.cluster(), "move to the etcd at " + move.to()));
     }
 
     List<ApplyBody.Notice> notices() {
@@ -48,31 +57,10 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
                 .toList();
     }
 
-    /** Sends the cluster's command. For a move the answer waits until the old etcd is no longer needed. */
-    CompletionStage<CommandAnswer> around(
-            ClusterName cluster, Journal blocking, Supplier<CompletionStage<CommandAnswer>> command) {
-        var move = only(Move.class).filter(one -> one.cluster().equals(cluster)).findFirst();
-        if (move.isEmpty()) {
-            return withoutMove(cluster, blocking, command);
-        }
-        return blocking.async(() -> {
-            var obstacle = etcd.orElseThrow().invite(move.get());
-            if (obstacle.isPresent()) {
-                return new CommandAnswer.Refused(new Refusal.NotReady(cluster, obstacle.get()));
-            }
-            var answer = accept(cluster, move.get().to(), command);
-            if (answer instanceof CommandAnswer.Accepted && !etcd.orElseThrow().await(move.get())) {
-                throw new Rejection(
-                        Fault.TIMED_OUT,
-                        "%s has not moved yet, so keep both etcd clusters running. Its primary's agent keeps trying; matriarch list shows the cause"
-                                .formatted(cluster));
-            }
-            return answer;
-        });
-    }
-
-    private CompletionStage<CommandAnswer> withoutMove(
-            ClusterName cluster, Journal blocking, Supplier<CompletionStage<CommandAnswer>> command) {
+    /** Sends the cluster's {@code apply}. For a move the answer waits until the old etcd is no longer needed. */
+    CompletionStage<CommandAnswer> apply(ClusterSpec spec, ClusterGateway gateway, Attribution by, Journal blocking) {
+        var cluster = spec.name();
+        var move = moves().filter(one -> one.cluster().equals(cluster)).findFirst();
         var cancel =
                 only(Cancel.class).filter(one -> one.cluster().equals(cluster)).findFirst();
         var staying = only(EtcdChanges.Change.class)
@@ -80,22 +68,72 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
                 .findFirst()
                 .map(EtcdChanges.Change::to)
                 .or(() -> cancel.map(Cancel::inUse));
-        if (staying.isEmpty()) {
-            return command.get();
+        if (move.isEmpty() && staying.isEmpty()) {
+            return gateway.execute(cluster, new ClusterCommand.Apply(spec), by);
         }
+        var starting = move.filter(findings::contains);
+        var command = new ClusterCommand.Apply(
+                starting.map(one -> spec.movingTo(one.to().endpoints())).orElse(spec));
         return blocking.async(() -> {
-            var obstacle = cancel.flatMap(one -> etcd.orElseThrow().cancel(one.keyspace(), staying.get()));
+            var obstacle = cancel.flatMap(one -> cancel(one, staying.orElseThrow(), gateway, by));
             if (obstacle.isPresent()) {
                 return new CommandAnswer.Refused(new Refusal.NotReady(cluster, obstacle.get()));
             }
-            return accept(cluster, staying.get(), command);
+            // The keys are at these endpoints already, or can only go there.
+            move.filter(_ -> starting.isEmpty())
+                    .map(Move::to)
+                    .or(() -> staying)
+                    .ifPresent(next -> etcd.orElseThrow().settings().accept(cluster, next));
+            var answer =
+                    gateway.execute(cluster, command, by).toCompletableFuture().join();
+            if (answer instanceof CommandAnswer.Accepted) {
+                move.ifPresent(one -> awaitArrival(one, gateway));
+            }
+            return answer;
         });
     }
 
-    private CommandAnswer accept(
-            ClusterName cluster, EtcdConnection next, Supplier<CompletionStage<CommandAnswer>> command) {
-        etcd.orElseThrow().settings().accept(cluster, next);
-        return command.get().toCompletableFuture().join();
+    private void awaitArrival(Move move, ClusterGateway gateway) {
+        if (!etcd.orElseThrow().await(move)) {
+            throw new Rejection(
+                    Fault.TIMED_OUT,
+                    "%s has not moved yet, so keep both etcd clusters running. The move goes on; matriarch operations and matriarch list show the cause"
+                            .formatted(move.cluster()));
+        }
+        awaitEnd(move.cluster(), gateway);
+    }
+
+    /** Aborts the operation, and has etcd confirm it: a move that 0.3.0 has begun, or that a restored journal lacks, has no operation. */
+    private Optional<String> cancel(Cancel cancel, EtcdConnection staying, ClusterGateway gateway, Attribution by) {
+        var cluster = cancel.cluster();
+        if (running(cluster, gateway)
+                .filter(move -> move.phase() != EtcdMove.Phase.CANCELLING)
+                .isPresent()) {
+            var abort = new ClusterCommand.Abort(Optional.of(EtcdMoveOperation.KIND), false);
+            if (gateway.execute(cluster, abort, by).toCompletableFuture().join()
+                    instanceof CommandAnswer.Refused(var refusal)) {
+                return Optional.of("cannot cancel the move to another etcd: " + refusal.sentence());
+            }
+        }
+        awaitEnd(cluster, gateway);
+        return etcd.orElseThrow().cancel(cancel.keyspace(), staying);
+    }
+
+    private void awaitEnd(ClusterName cluster, ClusterGateway gateway) {
+        etcd.orElseThrow().await(END_TIMEOUT, () -> running(cluster, gateway).isEmpty());
+    }
+
+    /** An outdated journal does not know what runs. */
+    private static Optional<EtcdMove> running(ClusterName cluster, ClusterGateway gateway) {
+        return gateway.view(cluster)
+                .toCompletableFuture()
+                .join()
+                .filter(view -> !view.state().isOutdated())
+                .flatMap(view -> view.state().etcdMove());
+    }
+
+    private Stream<Move> moves() {
+        return Stream.concat(only(Move.class), only(EtcdChanges.Sealed.class).map(EtcdChanges.Sealed::move));
     }
 
     private <T> Stream<T> only(Class<T> kind) {

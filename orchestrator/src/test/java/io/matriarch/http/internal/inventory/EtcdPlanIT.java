@@ -11,8 +11,10 @@ import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.lease.internal.EtcdConnection;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -66,22 +68,46 @@ final class EtcdPlanIT {
         }
     }
 
+    @Test
+    void aMoveThatTheClusterRefusesWritesNothing() {
+        try (var source = TestEtcd.single();
+                var destination = TestEtcd.single()) {
+            var old = new EtcdConnection(source.endpoints(), EtcdAccess.OPEN);
+            var moving = configuredWith(new EtcdConnection(destination.endpoints(), EtcdAccess.OPEN));
+            source.ctl("put", "/pg/orders/epoch", "1 orders-1");
+            moving.store(CLUSTER, old);
+            var refused = new CommandAnswer.Refused(new Refusal.NotReady(CLUSTER, "a failover has just begun"));
+
+            assertThat(apply(moving, refused)).isEqualTo(refused);
+
+            assertThat(source.ctl("get", "/pg/orders/move")).isBlank();
+            assertThat(destination.ctl("get", "--prefix", "/")).isBlank();
+            assertThat(moving.declared(CLUSTER, SETTINGS)).isEqualTo(old);
+        }
+    }
+
     private EtcdSettings configuredWith(EtcdConnection etcd) {
         return new EtcdSettings(() -> new EtcdChoice(etcd.endpoints(), etcd.access()), secrets);
     }
 
     private static CommandAnswer apply(EtcdSettings settings) {
+        return apply(settings, new CommandAnswer.Accepted(Optional.empty(), List.of(), 1, Optional.empty()));
+    }
+
+    private static CommandAnswer apply(EtcdSettings settings, CommandAnswer answer) {
         var server = new ServerEtcd(settings.server().get(), settings.server(), Ticker.system());
         var changes = new EtcdChanges(server, settings, new RandomIds(), Ticker.system(), Pause.real());
         var read = (InventoryReading.Accepted) InventoryParser.parse("inventory.yml", INVENTORY, Map.of());
         var state = ClusterState.unknown(CLUSTER).evolve(new ClusterRegistered(CLUSTER, SETTINGS, Instant.EPOCH));
-        var accepted = new CommandAnswer.Accepted(Optional.empty(), List.of(), 1, Optional.empty());
-        return new EtcdPlan(Optional.of(changes), changes.check(read.inventory(), List.of(state), false))
+        var clusters = new FakeClusters();
+        clusters.react((_, _) -> CompletableFuture.completedStage(answer));
+        return new EtcdPlan(Optional.of(changes), changes.check(read.inventory(), List.of(state), true))
                 .orRefuse("inventory.yml")
-                .around(
-                        CLUSTER,
-                        new Journal(new FakeClusters(), Runnable::run),
-                        () -> CompletableFuture.completedStage(accepted))
+                .apply(
+                        read.inventory().cluster(CLUSTER).orElseThrow().spec(),
+                        clusters,
+                        new Attribution("root", Optional.empty(), Optional.empty()),
+                        new Journal(clusters, Runnable::run))
                 .toCompletableFuture()
                 .join();
     }

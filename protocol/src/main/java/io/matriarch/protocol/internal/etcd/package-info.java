@@ -1,0 +1,5 @@
+/** The state of a move to another etcd. The JSON is a stored format; the classes are no API. */
+@NullMarked
+package io.matriarch.protocol.internal.etcd;
+
+import org.jspecify.annotations.NullMarked;
