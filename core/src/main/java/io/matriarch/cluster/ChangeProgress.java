@@ -351,6 +351,7 @@ final class ChangeProgress {
         // One that connects anew, as after a change of the durability mode, is back in a moment. Waiting for it costs
         // no write.
         return MembershipProgress.isOutOfTouch(state, seen, seen.node(change.to()), timings, now)
+                        || !now.isBefore(deadline(change))
                 ? abandon(change, change.to() + " no longer streams from the primary")
                 : Reaction.none();
     }

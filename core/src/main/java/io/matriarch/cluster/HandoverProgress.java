@@ -124,9 +124,7 @@ public final class HandoverProgress {
     }
 
     private List<ClusterEvent> withoutEtcd(String why) {
-        return context().hasLasted(handover.since(), HandoverRecovery.TIMEOUT)
-                ? finished(new Outcome.Failed(why))
-                : waiting(why);
+        return new HandoverOperation(context(), handover).isDue(now) ? finished(new Outcome.Failed(why)) : waiting(why);
     }
 
     private List<ClusterEvent> without(Outcome.Lost lost) {

@@ -84,7 +84,10 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
                 change.lastStepAt(),
                 waitsFor,
                 deadline(),
-                "it is aborted unless it makes progress, and a primary is chosen again");
+                change instanceof LeadershipChange.Failover failover
+                                && Promotion.outlastsItsTimeout(context.state(), context.seen(), failover)
+                        ? Progress.OVERDUE
+                        : "it is aborted unless it makes progress, and a primary is chosen again");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.journal.JournalGap;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
@@ -296,7 +297,7 @@ final class DeciderKey {
     Optional<Refusal> refusal(ClusterState state, long sequence, Observations seen, ClusterCommand command) {
         var isSafe = command instanceof ClusterCommand.Pause
                 || command instanceof ClusterCommand.Resume
-                || command instanceof ClusterCommand.Apply;
+                || Requested.of(command) == Requested.APPLY;
         // After a short stall the command is still taken: a leader change that it starts has to be stored before
         // anybody is told.
         var isRecent = isHeld() && !isOlder(lease.orElseThrow().renewedAt(), tolerance(state));

@@ -51,8 +51,8 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
     public record Move(ClusterName cluster, ClusterKeyspace keyspace, EtcdConnection from, EtcdConnection to)
             implements Finding {}
 
-    /** A move whose old etcd is sealed. It can only be finished, so it needs no admission. */
-    public record Sealed(Move move) implements Finding {}
+    /** A move that needs no admission: its old etcd is sealed, or it was admitted by events that an outdated journal has lost. */
+    public record Finish(Move move) implements Finding {}
 
     /** The inventory no longer declares the destination of a move that has begun. */
     public record Cancel(ClusterName cluster, ClusterKeyspace keyspace, EtcdConnection inUse) implements Finding {}
@@ -81,6 +81,7 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
                                 && !EtcdConnection.overlap(begun, inUse.endpoints())
                                 && !EtcdConnection.overlap(begun, to.endpoints()))
                         .ifPresent(inUse -> differing.add(() -> checkCancel(
+                                state,
                                 new Move(state.name(), ClusterKeyspace.of(state.name(), declared), inUse, inUse))));
                 var group = declared.etcdEndpoints();
                 if (!group.isEmpty()
@@ -108,12 +109,12 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
                 case INVITED ->
                     List.of(
                             mayMove
-                                    ? admitted(move, state)
+                                    ? (state.isOutdated() ? new Finish(move) : admitted(move, state))
                                     : new Refused(
                                             state.name(),
                                             "a move to the etcd at %s has begun; continue with matriarch apply --move-etcd, or declare %s again"
                                                     .formatted(move.to(), move.from())));
-                case SEALED -> List.of(new Sealed(move));
+                case SEALED -> List.of(new Finish(move));
                 // An outage of etcd does not block apply.
                 case UNREACHABLE ->
                     List.of(
@@ -130,7 +131,13 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
         }
     }
 
-    private List<Finding> checkCancel(Move staying) {
+    private List<Finding> checkCancel(ClusterState state, Move staying) {
+        var refusal = RunningOperations.refusal(state, Requested.APPLY);
+        if (refusal.isPresent()) {
+            return List.of(new Refused(
+                    state.name(),
+                    "cannot cancel the move to another etcd: " + refusal.get().sentence()));
+        }
         try (var transition = open(staying)) {
             return List.of(transition
                     .sealedFor()

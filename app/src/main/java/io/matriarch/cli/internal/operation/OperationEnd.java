@@ -172,6 +172,11 @@ public sealed interface OperationEnd {
         };
     }
 
+    /** What the last event of an operation means for its {@code abort}. A script that is told of a cancelled move may shut the new etcd down. */
+    static OperationEnd ofAbort(ClusterEvent last) {
+        return last instanceof EtcdMoveEnded move && move.succeeded() ? new Failed(move.summary()) : new Done();
+    }
+
     private static Optional<OperationEnd> done(OperationId wanted, OperationId ended) {
         return ended.equals(wanted) ? Optional.of(new Done()) : Optional.empty();
     }

@@ -42,7 +42,7 @@ public final class OperationStory {
         this.printer = new EventPrinter(shell);
     }
 
-    /** Any end of these operations counts as a success. */
+    /** These operations are being aborted, so their failure counts as a success. */
     OperationStory endingAnyhow(Predicate<OperationId> which) {
         mayFail = which;
         return this;
@@ -105,8 +105,8 @@ public final class OperationStory {
 
     private Optional<OperationEnd> endOf(OperationId operation, JsonNode event) {
         return EventBody.read(event)
-                .flatMap(known -> OperationEnd.of(operation, known))
-                .map(end -> mayFail.test(operation) ? new OperationEnd.Done() : end);
+                .flatMap(known -> OperationEnd.of(operation, known)
+                        .map(end -> mayFail.test(operation) ? OperationEnd.ofAbort(known) : end));
     }
 
     private static int exitCode(OperationEnd end) {

@@ -38,7 +38,8 @@ public record EtcdMoveOperation(DecisionContext context, EtcdMove move) implemen
                 Optional.of(ended(
                         true,
                         move.phase() == Phase.CANCELLING ? "completed before it could be cancelled" : "completed"));
-            case Outcome.Cancelled _ -> Optional.of(ended(false, "was cancelled"));
+            case Outcome.Cancelled _ ->
+                Optional.of(ended(false, "was cancelled; the inventory has to declare the old etcd again"));
             case Outcome.Waiting(var obstacle) ->
                 obstacle.filter(_ -> move.obstacle().isEmpty())
                         .map(why -> new EtcdMoveAdvanced(move.hinderedBy(why), context.now()));

@@ -94,7 +94,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
         if (isPrimaryStopped()) {
             return Optional.of("PostgreSQL has stopped on " + primary());
         }
-        return handover.problem().filter(_ -> context.hasLasted(handover.since(), TIMEOUT));
+        return handover.problem().filter(_ -> new HandoverOperation(context, handover).isDue(context.now()));
     }
 
     /**

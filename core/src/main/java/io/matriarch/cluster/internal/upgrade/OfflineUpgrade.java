@@ -101,8 +101,8 @@ final class OfflineUpgrade {
         if (isGone(primary)) {
             return abort(primary + " became unreachable");
         }
-        if (!upgrade.held().containsAll(standbys())) {
-            return standbys().stream().allMatch(this::needsNoMoreWal) || hasLasted(REPLAY_TIMEOUT)
+        if (awaitsReplay()) {
+            return standbys().stream().allMatch(this::needsNoMoreWal) || isDue()
                     ? List.of(move(UpgradePhase.UPGRADING).hold(standbys()).at(now, "shutting down the standbys"))
                     : List.of();
         }
@@ -552,5 +552,9 @@ final class OfflineUpgrade {
 
     private boolean isDue() {
         return new UpgradeOperation(context, upgrade).isDue(now);
+    }
+
+    boolean awaitsReplay() {
+        return !upgrade.held().containsAll(standbys());
     }
 }

@@ -93,7 +93,13 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
                         : lasting(orders("the rehearsal"), EXPECTED_ONLINE);
             case STOPPING ->
                 ending(leader + " to shut down", context.timings().demotion().multipliedBy(2), "it is aborted");
-            case UPGRADING -> lasting(orders("the standbys to replay the last WAL"), EXPECTED_OFFLINE);
+            case UPGRADING ->
+                offline().awaitsReplay()
+                        ? ending(
+                                "the standbys to replay the last WAL",
+                                OfflineUpgrade.REPLAY_TIMEOUT,
+                                "they are shut down")
+                        : lasting(orders("pg_upgrade"), EXPECTED_OFFLINE);
             case LINKING ->
                 ending(
                         orders("the primary's agent and etcd"),

@@ -79,7 +79,7 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
             if (obstacle.isPresent()) {
                 return new CommandAnswer.Refused(new Refusal.NotReady(cluster, obstacle.get()));
             }
-            // The keys are at these endpoints already, or can only go there.
+            // The keys are at these endpoints already, or are on their way there.
             move.filter(_ -> starting.isEmpty())
                     .map(Move::to)
                     .or(() -> staying)
@@ -133,7 +133,7 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
     }
 
     private Stream<Move> moves() {
-        return Stream.concat(only(Move.class), only(EtcdChanges.Sealed.class).map(EtcdChanges.Sealed::move));
+        return Stream.concat(only(Move.class), only(EtcdChanges.Finish.class).map(EtcdChanges.Finish::move));
     }
 
     private <T> Stream<T> only(Class<T> kind) {
