@@ -94,9 +94,9 @@ public final class Rewind {
         return repeatable ? new Outcome.TimedOut(lastLines(said)) : new Outcome.Failed(lastLines(said));
     }
 
-    /** Before it says how much it has to copy, it only reads. */
+    /** Before it says how much it has to copy, it only reads. Of a long run's output only the last progress lines are kept. */
     static boolean hasTouchedAnything(String said) {
-        return said.contains("need to copy");
+        return said.contains("need to copy") || said.contains("%) copied");
     }
 
     private static String lastLines(String said) {
