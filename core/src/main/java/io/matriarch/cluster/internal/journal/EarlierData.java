@@ -100,13 +100,21 @@ public record EarlierData(FoundCluster found) {
     /** The leader under an operator's consent; empty if its candidate has no data, or is never promoted. */
     Optional<Claim> forced(ClusterCommand.Failover consent) {
         return consent.candidate()
-                // A primary that is being replaced may have lost WAL.
-                .or(() -> leader().filter(_ -> found.state().change().isEmpty())
-                        .map(Claim::instance)
-                        .filter(this::mayLead))
-                .or(this::mostAdvanced)
+                .or(this::withoutCandidate)
                 .filter(this::mayLead)
                 .map(id -> inNewEpoch(id, UNSEEN_EPOCHS));
+    }
+
+    /** A primary that has stopped during its replacement may have lost WAL. It is compared with the others, once it has said where its WAL ends. */
+    private Optional<InstanceId> withoutCandidate() {
+        var leader = leader().map(Claim::instance).filter(this::mayLead);
+        var replaced = leader.filter(_ -> found.state().change().isPresent())
+                .flatMap(found::report)
+                .map(AgentReport::postgres)
+                .filter(server -> !server.mayBeWritable());
+        return replaced.isPresent()
+                ? replaced.get().position().flatMap(_ -> mostAdvanced())
+                : leader.or(this::mostAdvanced);
     }
 
     /** The holder of the leader key, if it may be accepting writes and cannot be told to stop. */
