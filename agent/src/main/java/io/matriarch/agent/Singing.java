@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Sends canaries and draws conclusions (docs/quorum.md, L7). In quorum mode one that standbys have acknowledged renews authority as a
+ * Sends canaries and draws conclusions (ADR 11, L7). In quorum mode one that standbys have acknowledged renews authority as a
  * keepalive of the lease does, so that etcd's absence does not stop a healthy primary. In either mode one that does not come back
  * shows that commits hang, though the server may answer every other question.
  */

@@ -1,8 +1,7 @@
 /**
- * What the tests of this module share: real servers as fixtures, and waiting with a deadline. Fixtures own what they start and
- * end only that.
+ * What the tests of this module share: a cluster to decide on, and waiting with a deadline.
  *
- * <p>Open {@link io.matriarch.testing.TestEtcd} first.
+ * <p>Open {@link Scene} first.
  */
 @NullMarked
 package io.matriarch.testing;

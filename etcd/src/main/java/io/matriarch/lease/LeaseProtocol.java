@@ -114,7 +114,7 @@ public final class LeaseProtocol {
         });
     }
 
-    /** Where enough standbys have all that the last leader acknowledged, nothing of its record has to be kept (L6 of docs/quorum.md). */
+    /** Where enough standbys have all that the last leader acknowledged, nothing of its record has to be kept (L6 of ADR 11). */
     private static StandbyRecord record(
             Optional<StandbyRecord> last, Epoch epoch, StandbySet set, Optional<Epoch> held) {
         return held.isPresent() && last.map(StandbyRecord::epoch).equals(held)

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Whether a running standby's commits would wait for standbys after a promotion. Backends go by a flag that only the checkpointer sets, and a busy
- * checkpointer does not read a new {@code synchronous_standby_names}. A start proves that it has, and so does a later checkpoint (docs/quorum.md, L2).
+ * checkpointer does not read a new {@code synchronous_standby_names}. A start proves that it has, and so does a later checkpoint (ADR 11, L2).
  */
 final class CheckpointerProof {
 

@@ -1,5 +1,5 @@
 /**
- * Patroni's read-only REST endpoints of one agent, for HAProxy and people.
+ * Patroni's REST endpoints of one agent, for HAProxy and people.
  *
  * <p>Open {@code RestServer} first.
  */

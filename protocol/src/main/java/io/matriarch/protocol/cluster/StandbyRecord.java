@@ -62,7 +62,7 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
 
     /**
      * This record as {@code successor} inherits it from {@code primary}, which wrote it. A primary has every commit that it has acknowledged, so it
-     * can stand in for a successor that is lost with the only other copy (L6 of docs/quorum.md).
+     * can stand in for a successor that is lost with the only other copy (L6 of ADR 11).
      */
     public StandbyRecord leftBy(InstanceId primary, InstanceId successor) {
         UnaryOperator<StandbySet> widened = set -> set.standbys().contains(successor) ? set.withPrimary(primary) : set;

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  *
  * <p>PostgreSQL cannot demand "one of these and one of those", so the synchronous standby set holds only standbys outside the primary's zone.
  * Every acknowledged commit is then in another zone, and the loss of the primary's zone leaves the whole set to detach. The argument of
- * docs/quorum.md holds for any set.
+ * ADR 11 holds for any set.
  */
 public final class Zones {
 

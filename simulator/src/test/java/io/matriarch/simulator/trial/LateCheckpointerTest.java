@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every path to a writable primary that docs/quorum.md lists under L2, while all checkpointers are late most of the time. */
+/** Every path to a writable primary that ADR 11 lists under L2, while all checkpointers are late most of the time. */
 class LateCheckpointerTest {
     private static final Duration LATE = Duration.ofSeconds(6);
     private static final Duration IN_TIME = Duration.ofMillis(500);

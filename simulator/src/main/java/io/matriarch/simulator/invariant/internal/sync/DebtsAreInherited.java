@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a leader acknowledged may be on its successor alone. So the record of the next epoch keeps the sets by which that leader counted (L6 of
- * docs/quorum.md), unless its successor was told that enough of its own standbys have it all. Whether they do is luck, so the record is judged.
+ * ADR 11), unless its successor was told that enough of its own standbys have it all. Whether they do is luck, so the record is judged.
  */
 public final class DebtsAreInherited implements Checker {
 

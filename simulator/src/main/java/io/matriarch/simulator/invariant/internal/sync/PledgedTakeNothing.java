@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /**
  * In quorum mode a standby that tells of its pledge has been cut off from every leader of an epoch below, tells of all the WAL that it
- * has, and streams under the name of that epoch, or of a later one, ever after (L3 of docs/quorum.md).
+ * has, and streams under the name of that epoch, or of a later one, ever after (L3 of ADR 11).
  */
 public final class PledgedTakeNothing implements Checker {
 

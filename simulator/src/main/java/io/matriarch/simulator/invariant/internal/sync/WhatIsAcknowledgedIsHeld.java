@@ -46,7 +46,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where writes wait for standbys a failover at any moment loses none: PostgreSQL counts by no set that is not on record (L1 of docs/quorum.md), and
+ * Where writes wait for standbys a failover at any moment loses none: PostgreSQL counts by no set that is not on record (L1 of ADR 11), and
  * of some set on record so few lack the last acknowledged write that n-k+1 of it have it among them (L2, L4, L6). Judged by what disks
  * have, so it does not take the failover that would lose something.
  */
