@@ -54,6 +54,7 @@ final class OperationWalkTest {
         return List.of(
                 new ClusterCommand.Unsupported("nothing", "it changes nothing"),
                 new ClusterCommand.Apply(ModelCluster.declaration(!quorum)),
+                new ClusterCommand.Apply(ModelCluster.declaration(quorum).movingTo(List.of("http://10.10.10.9:2379"))),
                 new ClusterCommand.AddInstance(
                         new InstanceSpec(instance(4), new NodeAddress("10.10.10.14"), DeclaredRole.REPLICA)),
                 new ClusterCommand.RemoveInstance(instance(2), true),
