@@ -35,7 +35,9 @@ final class UnattendedPlans {
                 .map(PlannedFault::at)
                 .min(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
-        var at = draw.coin() ? first : Collections.min(List.of(first, JOINS_RECORDED));
+        // Plans of several faults also cover the time before that.
+        var earliest = faults.size() == 1 ? JOINS_RECORDED : Duration.ZERO;
+        var at = draw.coin() ? first : Collections.min(List.of(first, earliest));
         return Stream.concat(Stream.of(new PlannedFault(at, room.minus(at), loss(draw))), faults.stream())
                 .toList();
     }
