@@ -1,7 +1,6 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,9 +2,7 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.internal.extension.Apt;
 import io.matriarch.agent.postgres.internal.extension.ExtensionPackages;
-import io.matriarch.agent.postgres.internal.extension.ExtensionSupply;
 import io.matriarch.agent.postgres.internal.extension.PackageManager;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,7 +5,6 @@ import io.matriarch.agent.postgres.internal.parameter.HostDefaults;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Durations;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -21,7 +21,6 @@ import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
 import io.matriarch.agent.postgres.internal.server.MemberSettings;
 import io.matriarch.agent.postgres.internal.server.OwnerId;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.agent.postgres.internal.wal.DataInspection;

@@ -11,7 +11,6 @@ import io.matriarch.agent.postgres.internal.rejoin.Comparison;
 import io.matriarch.agent.postgres.internal.rejoin.RewindWal;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.wal.DataInspection;
 import io.matriarch.agent.postgres.internal.wal.OwnWal;

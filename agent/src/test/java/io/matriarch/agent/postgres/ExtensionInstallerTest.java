@@ -3,7 +3,6 @@ package io.matriarch.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.internal.extension.PackageManager;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;

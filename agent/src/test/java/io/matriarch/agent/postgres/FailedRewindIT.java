@@ -3,7 +3,6 @@ package io.matriarch.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.testing.Eventually;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.matriarch.agent.postgres.Herd.Animal;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.slot.SlotCopies;

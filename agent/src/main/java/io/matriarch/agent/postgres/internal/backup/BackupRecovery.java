@@ -2,12 +2,12 @@ package io.matriarch.agent.postgres.internal.backup;
 
 import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.DiskSpace;
 import io.matriarch.agent.postgres.internal.server.Durations;
 import io.matriarch.agent.postgres.internal.server.Periodic;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ScramVerifier;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;

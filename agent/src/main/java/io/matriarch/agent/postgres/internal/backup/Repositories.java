@@ -2,8 +2,8 @@ package io.matriarch.agent.postgres.internal.backup;
 
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.backup.Catalog;

@@ -1,4 +1,4 @@
-/** Finds and installs the packages of extensions. Open {@link ExtensionSupply} first. */
+/** Finds and installs the packages of extensions. Open {@link ExtensionPackages} first. */
 @NullMarked
 package io.matriarch.agent.postgres.internal.extension;
 

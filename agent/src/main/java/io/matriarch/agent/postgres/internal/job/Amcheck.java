@@ -1,8 +1,8 @@
 package io.matriarch.agent.postgres.internal.job;
 
 import io.matriarch.agent.postgres.Commands;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.Configuration;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.agent.postgres.internal.server.SuperuserSession;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.matriarch.agent.postgres.internal.job;
 
 import io.matriarch.agent.postgres.AgentSession;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Delay;
 import io.matriarch.agent.postgres.internal.server.Periodic;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;

@@ -1,10 +1,10 @@
 package io.matriarch.agent.postgres.internal.job;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.disk.DiskOverrides;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Postmaster;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.ServerProcesses;

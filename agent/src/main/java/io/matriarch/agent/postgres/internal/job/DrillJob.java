@@ -1,8 +1,8 @@
 package io.matriarch.agent.postgres.internal.job;
 
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.backup.BackupRecovery;
 import io.matriarch.agent.postgres.internal.server.Periodic;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.matriarch.agent.postgres.internal.parameter;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Parameters;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.upgrade.UpgradeSettings;
 import io.matriarch.protocol.agent.ContentsReport;

@@ -1,6 +1,6 @@
 package io.matriarch.agent.postgres.internal.parameter;
 
-import io.matriarch.agent.postgres.internal.server.Programs;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import java.nio.file.Files;
 import java.nio.file.Path;

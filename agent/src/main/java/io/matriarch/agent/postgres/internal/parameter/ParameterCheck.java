@@ -1,8 +1,8 @@
 package io.matriarch.agent.postgres.internal.parameter;
 
 import io.matriarch.agent.postgres.Commands;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres.internal.server;
 
 import io.matriarch.agent.postgres.Commands;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.spec.ServerVersion;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.Processes;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.runtime.Deadline;
 import java.io.File;

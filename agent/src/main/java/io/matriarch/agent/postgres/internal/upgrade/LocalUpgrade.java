@@ -2,12 +2,12 @@ package io.matriarch.agent.postgres.internal.upgrade;
 
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.UpgradeSteps;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.directory.WalVolume;
 import io.matriarch.agent.postgres.internal.server.Configuration;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Tablespaces;

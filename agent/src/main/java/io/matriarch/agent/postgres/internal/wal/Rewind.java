@@ -2,9 +2,9 @@ package io.matriarch.agent.postgres.internal.wal;
 
 import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.Durations;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import java.io.IOException;
 import java.nio.file.Files;

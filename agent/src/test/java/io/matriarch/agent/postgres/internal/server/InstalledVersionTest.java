@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres.internal.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.spec.ServerVersion;

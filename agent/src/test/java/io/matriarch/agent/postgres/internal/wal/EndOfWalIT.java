@@ -3,9 +3,9 @@ package io.matriarch.agent.postgres.internal.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.ControlBytes;
 import io.matriarch.agent.postgres.internal.server.ControlFile;
-import io.matriarch.agent.postgres.internal.server.Programs;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;

@@ -7,7 +7,7 @@ import io.matriarch.agent.postgres.ExtensionInstaller;
 import io.matriarch.agent.postgres.Herd;
 import io.matriarch.agent.postgres.LocalPostgres;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.postgres.internal.server.Programs;
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.inventory.Inventories;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;

@@ -1,10 +1,9 @@
-package io.matriarch.agent.postgres.internal.extension;
+package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.postgres.internal.server.Programs;
 import java.util.Collection;
 
 /** Sees to it that the host has what declared extensions need. */
-public interface ExtensionSupply {
+interface ExtensionSupply {
 
     /** Leaves that to people. */
     ExtensionSupply NONE = (_, _) -> false;

@@ -1,8 +1,5 @@
-package io.matriarch.agent.postgres.internal.server;
+package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.postgres.Commands;
-import io.matriarch.agent.postgres.OsAccount;
-import io.matriarch.agent.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -133,7 +130,7 @@ public record Programs(Path directory, int major) {
 
     /** {@code postgres --version} says "postgres (PostgreSQL) 15.4 (Debian ...)". */
     private static Optional<Integer> askedVersion(Path bin) {
-        var commands = new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"));
+        var commands = new Commands(OsAccount.ofThisProcess(), Path.of("/"));
         var ran = commands.run(List.of(bin.resolve("postgres").toString(), "--version"), Duration.ofSeconds(10));
         if (ran instanceof Commands.Ran.Exited exited) {
             var match = Pattern.compile("\\(PostgreSQL\\) (\\d+)").matcher(exited.output());
