@@ -237,10 +237,11 @@ public final class Orchestrator implements AutoCloseable {
         var system = createAkka(
                 settings,
                 clustering.addTo(ActorSystemSetup.create(BootstrapSetup.create(config), journal.setup(), peerTls)));
-        Termination.of(system).thenRun(() -> terminated.complete(null));
+        var ended = Termination.of(system);
+        ended.thenRun(() -> terminated.complete(null));
         parts.push(() -> {
             system.terminate();
-            await(system.getWhenTerminated(), "the actor system did not stop");
+            await(ended, "the actor system did not stop");
         });
         clustering.join(system);
         return system;
