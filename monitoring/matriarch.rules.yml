@@ -342,7 +342,7 @@ groups:
   - name: haproxy
     rules:
       - alert: ServiceLeadsNowhere
-        expr: haproxy_backend_status{state="UP"} == 0
+        expr: haproxy_backend_status{state="UP", proxy!="matriarch_cancel"} == 0
         for: 1m
         labels: { severity: critical }
         annotations:

@@ -236,7 +236,8 @@ access() {
         echo '"app" "app-secret"' | own /etc/pgbouncer/userlist.txt
     fi
     printf '%s\n' '[databases]' '* = host=/var/run/postgresql' '[pgbouncer]' listen_addr=0.0.0.0 auth_type=scram-sha-256 unix_socket_dir= \
-        log_connections=0 log_disconnections=0 "${pooler[@]}" | own /etc/pgbouncer/pgbouncer.ini
+        log_connections=0 log_disconnections=0 'ignore_startup_parameters = extra_float_digits, search_path' \
+        "${pooler[@]}" | own /etc/pgbouncer/pgbouncer.ini
     unit pgbouncer User=postgres 'ExecStart=/usr/sbin/pgbouncer /etc/pgbouncer/pgbouncer.ini'
     {
         printf '%s\n' global 'log stdout format raw daemon notice' 'maxconn 200' defaults 'mode tcp' 'log global' 'timeout connect 5s' \

@@ -735,6 +735,7 @@ export interface ReplayedClusterState {
   givenUp?: ReplayedGivenUp;
   catalog?: ReplayedCatalogState;
   etcdMove?: ReplayedEtcdMove;
+  terminations?: ReplayedTermination[];
 }
 
 export interface ReplayedDatabaseDetails {
@@ -1388,6 +1389,12 @@ export interface ReplayedSuspicion {
 }
 
 export type ReplayedTaskKind = "RESTART" | "REINIT" | "REMOVE" | "REMOVE_WITH_DATA" | "BACKUP_FULL" | "BACKUP_DIFF" | "BACKUP_INCR" | "RESTORE" | "TAKE_OVER";
+
+export interface ReplayedTermination {
+  operation: string;
+  allowed: boolean;
+  at: string;
+}
 
 export interface ReplayedTuningSpec {
   kind: ReplayedTuningSpecKind;

@@ -19,6 +19,7 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.runtime.TcpProbe;
@@ -35,6 +36,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,6 +79,7 @@ final class AgentLoop {
             Publisher publisher,
             ControlServer control,
             Consumer<Duration> settle,
+            Supplier<ClientsReport> clients,
             Consumer<AgentState> seen,
             Consumer<OwnView> reported) {}
 
@@ -215,7 +218,7 @@ final class AgentLoop {
                     LOG.warn("cannot save the new agent configuration for the next start: {}", full.getMessage());
                 }
             }
-            case Action.Send(var channel, var message) -> outlets.control().send(channel, message);
+            case Action.Send(var channel, var message) -> outlets.control().send(channel, withClients(message));
             case Action.HangUp(var channel) -> {
                 LOG.info("closing channel {}: another orchestrator has connected", channel);
                 outlets.control().hangUp(channel);
@@ -228,7 +231,7 @@ final class AgentLoop {
                 });
             }
             case Action.Tell(var report) -> {
-                outlets.control().tell(new FromAgent.Reported(report));
+                outlets.control().tell(withClients(new FromAgent.Reported(report)));
                 outlets.reported()
                         .accept(new OwnView(state.config(), state.pledge().assignment(), report));
             }
@@ -238,6 +241,12 @@ final class AgentLoop {
                 ended = true;
             }
         }
+    }
+
+    private FromAgent withClients(FromAgent message) {
+        return message instanceof FromAgent.Reported(var report)
+                ? new FromAgent.Reported(report.withClients(outlets.clients().get()))
+                : message;
     }
 
     private static void beside(String name, Runnable action) {

@@ -5,7 +5,9 @@ import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.SiteProbe;
+import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.IntegrityWork;
+import io.matriarch.agent.postgres.internal.drain.DrainWorker;
 import io.matriarch.agent.rest.RestPort;
 import io.matriarch.agent.rest.RestServer;
 import io.matriarch.agent.rest.Snapshot;
@@ -117,6 +119,7 @@ final class AgentProcess {
                 .map(work -> new IntegrityLink(
                         work, config, (channel, message) -> orchestrators.join().send(channel, message)));
         integrity.ifPresent(link -> link.start(inputs::add));
+        var drains = drains(inputs::add);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 var fence = new FenceWatch(server, ticker, () -> inputs.add(new Input.Tick()));
                 var certificates = watchCertificates(snapshot::get);
@@ -134,6 +137,8 @@ final class AgentProcess {
                     integrity.ifPresent(link -> link.hear(input));
                     if (input instanceof Input.Received(var _, ToAgent.Upgrade(var message))) {
                         upgrades.receive(message);
+                    } else if (input instanceof Input.Received(var _, ToAgent.Drain(var order))) {
+                        drains.receive(order);
                     } else {
                         inputs.add(input);
                     }
@@ -152,6 +157,7 @@ final class AgentProcess {
                     publisher,
                     control,
                     around.sidecars()::settle,
+                    () -> drains.report(server.longTransactions()),
                     state -> {
                         led = state.lastLed(led, ticker.nanos());
                         server.handsOff(state.config().keepsHandsOff());
@@ -160,6 +166,9 @@ final class AgentProcess {
                         https.consider(state.config());
                         etcdSettings.accept(state.config());
                         around.consider(state, ticker.nanos());
+                        drains.consider(
+                                state.config(),
+                                state.duty().isStopping() || state.server().isDown());
                         upgrades.consider(state);
                         logins.consider(state);
                         primaryPort.consider(state);
@@ -181,6 +190,15 @@ final class AgentProcess {
             backups.integrity().ifPresent(IntegrityWork::stop);
             files.withdraw(socket);
         }
+    }
+
+    private DrainWorker drains(Consumer<Input> inputs) {
+        return new DrainWorker(
+                home(),
+                config,
+                new DrainWorker.Poolers(around.sidecars()::holdClients, around.sidecars()::pooledTransactions),
+                new Waiting(ticker, Pause.real()),
+                () -> inputs.accept(new Input.Received(Input.DECIDER_CHANNEL, new ToAgent.RequestReport())));
     }
 
     private Home home() {

@@ -50,6 +50,8 @@ final class Orders {
             case ToAgent.Upgrade _ -> {}
             // The shell hands them to the IntegrityLink.
             case ToAgent.Jobs _, ToAgent.ReadCatalog _ -> {}
+            // The shell hands it to the DrainWorker.
+            case ToAgent.Drain _ -> {}
             case ToAgent.RequestReport() -> Reporting.requested(turn);
             case ToAgent.FindDrift(var question, var drops) ->
                 turn.act(new Action.FindDrift(channel, question, drops.orElse(List.of())));

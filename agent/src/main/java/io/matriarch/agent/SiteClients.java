@@ -17,18 +17,11 @@ record SiteClients(AgentState state) {
     /** PgBouncer's {@code query_wait_timeout}. */
     private static final Duration LONGEST_HOLD = Duration.ofMinutes(2);
 
-    /**
-     * The pooler of the other site's primary. Right after a switch it is the one that leads to that host's own server: the other can be
-     * exhausted by the very clients that it has passed on to this site.
-     */
+    /** The pooler of the other site that leads to its primary. */
     Optional<UpstreamSpec> target() {
         return role().filter(role -> role != SiteRole.FENCED && forwards())
-                .flatMap(role -> state.probe()
-                        .site()
-                        .primary()
-                        .flatMap(primary -> primary.poolerPort()
-                                .map(port -> new UpstreamSpec(
-                                        primary.address(), role == SiteRole.DEMOTED ? port : port + 1))));
+                .flatMap(_ -> state.probe().site().primary())
+                .flatMap(primary -> primary.poolerPort().map(port -> new UpstreamSpec(primary.address(), port + 1)));
     }
 
     boolean areHeld() {

@@ -1,7 +1,9 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.RestoreProgress;
 import io.matriarch.cluster.internal.common.MembershipProgress;
+import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;
@@ -36,6 +38,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** How far a change of leader has come, by what the agents report; and when to give it up. */
@@ -76,7 +79,8 @@ final class ChangeProgress {
         return switch (change) {
             case LeadershipChange.Bootstrap _ -> change.startedAt().plus(EXPECTED_BOOTSTRAP);
             case LeadershipChange.Revocation _ -> since.plus(timings.promotion());
-            case LeadershipChange.Switchover c when c.isBeingPrepared() -> since.plus(CHECKPOINT);
+            case LeadershipChange.Switchover c
+            when c.isBeingPrepared() -> since.plus(CHECKPOINT).plus(drain(c).longest());
             case LeadershipChange.Switchover c when c.stoppedAt().isEmpty() -> since.plus(timings.demotion());
             case LeadershipChange.Switchover _ -> promotionDeadline(change, since);
             case LeadershipChange.Failover c -> promotionDeadline(change, later(begunAt(c), since));
@@ -321,7 +325,7 @@ final class ChangeProgress {
             return abandon(change, "the primary is no longer healthy");
         }
         var checkpoint = seen.node(change.from()).word().flatMap(word -> word.outcomeOf(change.operation()));
-        if (checkpoint.isEmpty()) {
+        if (checkpoint.isEmpty() || !drain(change).allowsStop()) {
             // The synchronous set does not change during a switchover.
             if (!SyncPolicy.of(state.settings()).equals(SyncPolicy.DEFAULT)
                     && seen.node(change.from())
@@ -331,6 +335,8 @@ final class ChangeProgress {
                     && state.standbys().standbys().stream().anyMatch(id -> !Streaming.isConfirmed(state, seen, id))) {
                 return abandon(change, "commits wait for a synchronous standby");
             }
+        }
+        if (checkpoint.isEmpty()) {
             return now.isBefore(deadline(change))
                     ? Reaction.none()
                     : abandon(
@@ -346,7 +352,13 @@ final class ChangeProgress {
             return abandon(change, change.to() + " has " + damage.get().sentence());
         }
         if (Streaming.isConfirmed(state, seen, change.to())) {
-            return Reaction.of(new SwitchoverPrepared(change.operation(), change.from(), now));
+            var events = drain(change)
+                    .then(
+                            List.of(new SwitchoverPrepared(change.operation(), change.from(), now)),
+                            why -> abandon(change, why).events());
+            return events.isEmpty() && !now.isBefore(deadline(change))
+                    ? abandon(change, "the primary did not drain its clients in time")
+                    : new Reaction(events, new TreeSet<>());
         }
         // One that connects anew, as after a change of the durability mode, is back in a moment. Waiting for it costs
         // no write.
@@ -354,6 +366,10 @@ final class ChangeProgress {
                         || !now.isBefore(deadline(change))
                 ? abandon(change, change.to() + " no longer streams from the primary")
                 : Reaction.none();
+    }
+
+    private Drain drain(LeadershipChange.Switchover change) {
+        return new Drain(DecisionContext.preview(state, seen, now), change.operation(), change.from());
     }
 
     private Reaction onDemotion(LeadershipChange.Switchover change) {

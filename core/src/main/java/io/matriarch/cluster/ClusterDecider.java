@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.StanzaTakeover;
 import io.matriarch.cluster.internal.catalog.CatalogDecisions;
+import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.cluster.internal.etcd.EtcdMoveOperation;
 import io.matriarch.cluster.internal.job.JobDecider;
 import io.matriarch.cluster.internal.journal.AdoptionProgress;
@@ -91,6 +92,9 @@ public final class ClusterDecider {
     }
 
     private Decision admit(ClusterCommand command) {
+        if (command instanceof ClusterCommand.WithoutTermination) {
+            return decide(command);
+        }
         if (isFree()) {
             if (command instanceof ClusterCommand.Adopt) {
                 return HandoverCommands.start(state, command, now, ids);
@@ -137,6 +141,7 @@ public final class ClusterDecider {
                     ClusterCommand.Unsupported _,
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
+                    ClusterCommand.WithoutTermination _,
                     ClusterCommand.Site _,
                     ClusterCommand.Abort _ -> Optional.empty();
         };
@@ -180,6 +185,7 @@ public final class ClusterDecider {
             case ClusterCommand.StartJob c -> new JobDecider(new DecisionContext(state, seen, now, ids), c).decide();
             case ClusterCommand.Site c ->
                 new SiteDecider(new DecisionContext(state, seen, now, ids)).decide(c.request());
+            case ClusterCommand.WithoutTermination c -> Drain.withoutTermination(admit(c.command()), now);
             case ClusterCommand.Rotate c -> RotationProgress.start(state, seen, now, ids);
             case ClusterCommand.Abort c -> RunningOperations.abort(new DecisionContext(state, seen, now, ids), c);
         };

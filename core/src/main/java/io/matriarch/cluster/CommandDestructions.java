@@ -28,6 +28,9 @@ final class CommandDestructions {
 
     /** The rehearsal of a major upgrade is recorded in the journal, and is a dry run all the same. */
     static CommandAnswer.Accepted on(DecisionContext before, ClusterCommand command, CommandAnswer.Accepted answer) {
+        if (command instanceof ClusterCommand.WithoutTermination(var inner)) {
+            return on(before, inner, answer);
+        }
         var isRehearsal =
                 command instanceof ClusterCommand.UpgradeMajor(UpgradeRequest.Start start, var _) && start.dryRun();
         if (!command.dryRun() && !isRehearsal) {

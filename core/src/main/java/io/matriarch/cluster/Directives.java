@@ -1,6 +1,10 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.LostHosts;
+import io.matriarch.cluster.internal.drain.Drain;
+import io.matriarch.cluster.internal.site.SiteProgress;
+import io.matriarch.cluster.internal.upgrade.MajorUpgradeProgress;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.ToAgent;
@@ -11,6 +15,8 @@ import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.Removal;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.drain.DrainOrder;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import java.util.Optional;
 
@@ -30,7 +36,59 @@ final class Directives {
             return removal.deleteData() ? deletion(state, instance.id(), node, removal.operation()) : Optional.empty();
         }
         return checkpointAhead(state, instance.id())
-                .or(() -> instance.task().flatMap(task -> work(state, instance.id(), node, task)));
+                .or(() -> instance.task().flatMap(task -> work(state, instance.id(), node, task)))
+                .filter(work -> mayBegin(DecisionContext.preview(state, seen, seen.startedAt()), instance.id(), work));
+    }
+
+    /** The checkpoint follows the prewarming, so that little is written after it. */
+    private static boolean mayBegin(DecisionContext context, InstanceId id, ToAgent.Perform work) {
+        var drain = new Drain(context, work.operation(), id);
+        return work.work() == ToAgent.Work.CHECKPOINT
+                ? drain.prewarming(successor(context.state())).isEmpty()
+                : work.work() != ToAgent.Work.RESTART || drain.allowsRestart();
+    }
+
+    private static InstanceId successor(ClusterState state) {
+        return state.change().map(LeadershipChange::subject).orElse(SitePair.LINK);
+    }
+
+    /** What an instance does for its clients now. They are held only when nothing else is left to wait for. */
+    static Optional<DrainOrder> drain(DecisionContext context, InstanceState instance) {
+        var id = instance.id();
+        return checkpointAhead(context.state(), id)
+                .flatMap(checkpoint -> beforeSwitch(new Drain(context, checkpoint.operation(), id)))
+                .or(() -> instance.task()
+                        .flatMap(task -> new TaskOperation(context, id, task).drain())
+                        .or(() -> MajorUpgradeProgress.drain(context, id))
+                        .flatMap(Drain::order));
+    }
+
+    private static Optional<DrainOrder> beforeSwitch(Drain drain) {
+        var context = drain.context();
+        var successor = successor(context.state());
+        if (context.seen()
+                .node(drain.instance())
+                .word()
+                .flatMap(report -> report.outcomeOf(drain.operation()))
+                .isEmpty()) {
+            return drain.prewarming(successor);
+        }
+        return drain.order()
+                .filter(_ -> successor.equals(SitePair.LINK)
+                        ? new SiteProgress(context).isReadyToStop()
+                        : Streaming.isConfirmed(context.state(), context.seen(), successor)
+                                && !awaitsReplay(drain, successor));
+    }
+
+    /** Prewarming slows the successor's replay, and clients would wait for its backlog. A lag that lasts does not prevent the switchover. */
+    private static boolean awaitsReplay(Drain drain, InstanceId successor) {
+        var context = drain.context();
+        var server = context.seen().node(successor).postgres();
+        return !context.hasLasted(context.state().change().orElseThrow().startedAt(), drain.longest())
+                && server.flatMap(own -> own.position()
+                                        .flatMap(end -> own.replayed().map(end::bytesAheadOf)))
+                                .orElse(0L)
+                        > ClusterDecider.SWITCHOVER_LAG_BYTES;
     }
 
     /** Whether the journal has ended the task or the removal for which that work was sent. */

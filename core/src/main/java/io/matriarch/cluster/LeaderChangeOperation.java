@@ -6,6 +6,7 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -66,7 +67,8 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
             case LeadershipChange.Revocation c ->
                 phase("detaching", "the synchronous standbys to detach from " + c.from());
             case LeadershipChange.Switchover c
-            when c.isBeingPrepared() -> phase("checkpoint", "a checkpoint on " + c.from());
+            when c.isBeingPrepared() ->
+                new Drain(context, id(), c.from()).shownIn(phase("checkpoint", "a checkpoint on " + c.from()));
             case LeadershipChange.Switchover c
             when c.stoppedAt().isEmpty() -> phase("demoting", c.from() + " to shut down");
             case LeadershipChange.Switchover _, LeadershipChange.Failover _ ->

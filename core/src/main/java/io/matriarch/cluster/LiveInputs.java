@@ -11,6 +11,7 @@ import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.disk.DiskReport;
+import io.matriarch.protocol.internal.drain.ClientsReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -34,10 +35,23 @@ public record LiveInputs(
         Optional<Refusal> refusal,
         Optional<List<String>> conditions,
         Optional<SortedMap<InstanceId, DiskReport>> disks,
-        Optional<SiteStatus> site) {
+        Optional<SiteStatus> site,
+        Optional<SortedMap<InstanceId, ClientsReport>> clients) {
 
     public LiveInputs {
         replication = List.copyOf(replication);
+    }
+
+    /** Without the reports on clients. */
+    public LiveInputs(
+            Instant at,
+            Observed observed,
+            List<PostgresReport.StandbyLink> replication,
+            Optional<Refusal> refusal,
+            Optional<List<String>> conditions,
+            Optional<SortedMap<InstanceId, DiskReport>> disks,
+            Optional<SiteStatus> site) {
+        this(at, observed, replication, refusal, conditions, disks, site, Optional.empty());
     }
 
     /** Without conditions and disks. */
@@ -50,6 +64,10 @@ public record LiveInputs(
     public static LiveInputs of(ClusterState state, Observations seen, Instant now, Optional<Refusal> refusal) {
         var disks = new TreeMap<InstanceId, DiskReport>();
         state.instances().keySet().forEach(id -> Relief.space(seen.node(id)).ifPresent(space -> disks.put(id, space)));
+        var clients = new TreeMap<InstanceId, ClientsReport>();
+        seen.nodes()
+                .forEach((id, node) ->
+                        node.word().flatMap(AgentReport::clients).ifPresent(report -> clients.put(id, report)));
         return new LiveInputs(
                 now,
                 RecordedObservations.of(state, seen, true),
@@ -63,7 +81,8 @@ public record LiveInputs(
                         .flatMap(LiveInputs::conditionsOf)
                         .toList()),
                 Optional.of(disks),
-                SiteStatus.of(DecisionContext.preview(state, seen, now)));
+                SiteStatus.of(DecisionContext.preview(state, seen, now)),
+                Optional.of(clients));
     }
 
     private static Stream<String> conditionsOf(AgentReport report) {

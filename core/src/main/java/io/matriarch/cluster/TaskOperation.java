@@ -6,6 +6,7 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.backup.RestoreProgress;
+import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -14,6 +15,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.event.TerminationDecided;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
@@ -80,12 +82,25 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
             case RESTART, REMOVE, REMOVE_WITH_DATA -> Duration.ofMinutes(5);
             case REINIT, BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE, TAKE_OVER -> Duration.ofHours(12);
         };
-        return new Progress(
-                "running",
-                task.startedAt(),
-                "%s to finish the %s".formatted(instance, task.kind().word()),
-                task.startedAt().plus(limit),
-                Progress.OVERDUE);
+        return new Drain(context, id(), instance)
+                .shownIn(new Progress(
+                        "running",
+                        task.startedAt(),
+                        "%s to finish the %s".formatted(instance, task.kind().word()),
+                        task.startedAt().plus(limit),
+                        Progress.OVERDUE));
+    }
+
+    /** Of a restart that has not been sent. */
+    Optional<Drain> drain() {
+        return Optional.of(new Drain(context, id(), instance))
+                .filter(drain -> task.kind() == TaskKind.RESTART && !drain.allowsRestart());
+    }
+
+    Optional<ClusterEvent> afterDrain() {
+        List<ClusterEvent> over = List.of(new TerminationDecided(id(), true, List.of(), context.now()));
+        return drain().flatMap(drain ->
+                drain.then(over, why -> List.of(failed(why))).stream().findFirst());
     }
 
     /** An unreachable primary may be working. If it is not, the failover ends its task. */

@@ -46,12 +46,11 @@ final class TaskProgress {
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
             if (instance.task().isPresent()) {
-                new TaskOperation(
-                                DecisionContext.preview(state, seen, now),
-                                instance.id(),
-                                instance.task().get())
-                        .expiry()
-                        .ifPresent(events::add);
+                var task = new TaskOperation(
+                        DecisionContext.preview(state, seen, now),
+                        instance.id(),
+                        instance.task().get());
+                task.expiry().or(task::afterDrain).ifPresent(events::add);
             }
         }
         return events;

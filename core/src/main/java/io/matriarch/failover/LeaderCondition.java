@@ -199,7 +199,8 @@ public sealed interface LeaderCondition {
         return state.instance(leader.instance())
                 .flatMap(instance -> instance.task())
                 .filter(task -> task.kind() == TaskKind.RESTART)
-                .map(task -> task.startedAt().isAfter(seen.startedAt()) ? task.startedAt() : seen.startedAt())
+                .map(task -> state.terminationDecided(task.operation(), true).orElse(task.startedAt()))
+                .map(sent -> sent.isAfter(seen.startedAt()) ? sent : seen.startedAt())
                 .filter(since -> now.isBefore(since.plus(timings.restart())))
                 .isPresent();
     }

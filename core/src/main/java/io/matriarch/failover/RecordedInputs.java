@@ -122,6 +122,7 @@ public final class RecordedInputs {
                 Optional.empty(),
                 inputs.givenUp(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 }

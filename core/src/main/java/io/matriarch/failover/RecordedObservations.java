@@ -13,10 +13,12 @@ import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.drain.ClientsReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Converts between {@link Observations} and the part of them that the policy reads. */
@@ -119,8 +121,13 @@ public final class RecordedObservations {
 
     /** Observations that the policy cannot tell from those that {@code observed} was taken from. */
     public static Observations restore(Observed observed) {
+        return restore(observed, new TreeMap<>());
+    }
+
+    /** The same with the agents' reports on their clients, which are not recorded. */
+    public static Observations restore(Observed observed, SortedMap<InstanceId, ClientsReport> clients) {
         var nodes = new TreeMap<InstanceId, NodeView>();
-        observed.nodes().forEach(node -> nodes.put(node.instance(), restore(node)));
+        observed.nodes().forEach(node -> nodes.put(node.instance(), restore(node, clients)));
         return new Observations(
                 observed.since(), nodes, restore(observed.key()), observed.key().since(), observed.recordedEpoch());
     }
@@ -142,12 +149,16 @@ public final class RecordedObservations {
                 : new LeaderKey.Absent(key.epoch(), key.revision(), standbys, key.affirmedAt(), key.lagRecordedBy());
     }
 
-    private static NodeView restore(Observed.Node node) {
+    private static NodeView restore(Observed.Node node, SortedMap<InstanceId, ClientsReport> clients) {
         return new NodeView(
                 node.attached()
                         ? new Contact.Attached(node.since())
                         : new Contact.Detached(node.since(), node.hostAnswers(), "unreachable"),
-                node.report().map(report -> restore(node.instance(), report, node.storage())),
+                node.report()
+                        .map(report -> restore(node.instance(), report, node.storage()))
+                        .map(report -> Optional.ofNullable(clients.get(node.instance()))
+                                .map(report::withClients)
+                                .orElse(report)),
                 node.reportedAt(),
                 node.lastEnd(),
                 List.of(),

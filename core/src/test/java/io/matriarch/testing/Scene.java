@@ -44,6 +44,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.disk.DiskReport;
+import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.site.SiteReport;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
@@ -486,6 +487,13 @@ public final class Scene {
 
     public Scene withSite(int seq, SiteReport site) {
         return with(seq, lastReport(seq).storage(), Optional.of(site));
+    }
+
+    public Scene withClients(int seq, ClientsReport clients) {
+        var report = lastReport(seq).withClients(clients);
+        reports.put(instance(seq), report);
+        seen = seen.with(instance(seq), node -> node.reported(report, now));
+        return this;
     }
 
     private Scene with(int seq, Optional<StorageReport> storage, Optional<SiteReport> site) {

@@ -21,6 +21,7 @@ import akka.persistence.typed.javadsl.SignalHandler;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.BackupCalendar;
 import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.cluster.internal.drain.DrainWarnings;
 import io.matriarch.cluster.internal.etcd.EtcdMoveDriver;
 import io.matriarch.cluster.internal.handover.HandoverDriver;
 import io.matriarch.cluster.internal.rollout.CommitWarning;
@@ -375,7 +376,10 @@ public final class ClusterActor
         if (execute.command().dryRun()) {
             var preview = CommitWarning.added(state, CommandAnswer.preview(lastSequenceNumber(context), decision));
             var before = DecisionContext.preview(state, seen, now);
-            return Effect().reply(execute.replyTo(), CommandDestructions.added(before, execute.command(), preview));
+            return Effect()
+                    .reply(
+                            execute.replyTo(),
+                            CommandDestructions.added(before, execute.command(), DrainWarnings.added(before, preview)));
         }
         return switch (decision) {
             case Decision.Accepted accepted -> onAccepted(state, execute, accepted);
@@ -417,7 +421,9 @@ public final class ClusterActor
                     onPersisted(accepted.events());
                     var warned = CommitWarning.on(state, answer(accepted.operation(), accepted.events()));
                     var before = DecisionContext.preview(state, seen, clock.instant());
-                    acknowledge(execute, CommandDestructions.on(before, execute.command(), warned));
+                    acknowledge(
+                            execute,
+                            CommandDestructions.on(before, execute.command(), DrainWarnings.on(before, warned)));
                 })
                 .thenNoReply();
     }

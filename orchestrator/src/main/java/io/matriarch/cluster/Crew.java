@@ -2,8 +2,10 @@ package io.matriarch.cluster;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.catalog.CatalogRelay;
 import io.matriarch.cluster.internal.common.Relays;
+import io.matriarch.cluster.internal.drain.DrainRelay;
 import io.matriarch.cluster.internal.job.JobRelay;
 import io.matriarch.cluster.internal.journal.JournalGap;
 import io.matriarch.cluster.internal.upgrade.UpgradeRelay;
@@ -71,6 +73,7 @@ final class Crew {
     private final UpgradeRelay upgrades = new UpgradeRelay(this::send);
     private final JobRelay jobs = new JobRelay(this::send);
     private final CatalogRelay catalog = new CatalogRelay(this::send);
+    private final DrainRelay drains = new DrainRelay(this::send);
     private @Nullable ClusterState directed;
     private int spawned;
 
@@ -105,6 +108,10 @@ final class Crew {
             case UNKNOWN, REMOVED -> {}
         }
         state.rollout().ifPresent(rollout -> remind(seen, rollout, now));
+        var decision = DecisionContext.preview(state, seen, now);
+        state.instances()
+                .forEach((id, instance) ->
+                        Directives.drain(decision, instance).ifPresent(order -> drains.direct(id, order, now)));
         upgrades.direct(state, now);
         jobs.direct(state, seen, now);
         catalog.direct(state, seen, now);

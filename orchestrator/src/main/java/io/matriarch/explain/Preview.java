@@ -5,6 +5,8 @@ import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.LiveInputs;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.drain.DrainWarnings;
 import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
@@ -67,6 +69,9 @@ public record Preview(
         }
         var primary = state.leader().map(Leadership::instance);
         var warnings = new ArrayList<String>();
+        if (decision instanceof Decision.Accepted accepted) {
+            warnings.addAll(DrainWarnings.of(DecisionContext.of(view, now), accepted.events()));
+        }
         var destroys = new ArrayList<Destruction>();
         ruling.loss()
                 .filter(loss -> !loss.equals(PossibleLoss.NONE))

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * @param problems of the host itself
  * @param passwordFile the lines of the one that its replication uses
- * @param poolMode of a PgBouncer that runs there
+ * @param pooler of a PgBouncer that runs there: its pool mode, a space, and the startup parameters that it ignores
  * @param keyReaders the running programs that follow Patroni's keys
  */
 record HostSurvey(
@@ -30,7 +30,7 @@ record HostSurvey(
         Optional<Patroni> patroni,
         List<String> problems,
         List<String> passwordFile,
-        Optional<String> poolMode,
+        Optional<String> pooler,
         Optional<String> upstreamAddress,
         List<String> keyReaders) {
 
@@ -146,9 +146,17 @@ record HostSurvey(
         return lines.stream().filter(line -> line.startsWith(key + " ")).map(line -> line.substring(key.length() + 1));
     }
 
+    Optional<String> poolMode() {
+        return pooler.map(line -> line.split(" ", 2)[0]);
+    }
+
+    Optional<String> ignoredStartupParameters() {
+        return pooler.map(line -> line.replaceFirst("^\\S*", "").strip()).filter(names -> !names.isEmpty());
+    }
+
     HostSurvey as(InstanceId other) {
         return new HostSurvey(
-                other, address, server, patroni, problems, passwordFile, poolMode, upstreamAddress, keyReaders);
+                other, address, server, patroni, problems, passwordFile, pooler, upstreamAddress, keyReaders);
     }
 
     /** Empty text for a parameter that this version does not have. */

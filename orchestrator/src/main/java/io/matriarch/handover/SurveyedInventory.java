@@ -307,6 +307,9 @@ final class SurveyedInventory {
     private void addPooler(ObjectNode node) {
         survey.primary().poolMode().ifPresent(mode -> {
             node.put("pgbouncer_poolmode", mode).put("pgbouncer_auth_query", true);
+            survey.primary()
+                    .ignoredStartupParameters()
+                    .ifPresent(names -> node.put(NamedSetting.POOLER_IGNORED.key(), names));
             var databases = node.putArray("pg_databases");
             survey.primary().server().databases().orElseGet(TreeMap::new).forEach((database, limit) -> {
                 if (database.matches("[A-Za-z_][\\w-]*") && !database.equals("pgbouncer")) {

@@ -79,6 +79,7 @@ import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.SystemRestored;
+import io.matriarch.protocol.event.TerminationDecided;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.PhaseDuration;
@@ -145,6 +146,13 @@ public final class EventSentences {
             case CatalogChangeAbandoned e -> CatalogSentences.of(e);
             case EtcdMoveAdvanced e ->
                 "%s waits for %s".formatted(e.move().title(), e.move().waitsFor());
+            case TerminationDecided e
+            when e.allowed() && e.transactions().isEmpty() -> "the drain is over, and the restart begins";
+            case TerminationDecided e ->
+                e.allowed()
+                        ? "ending the transactions that have outlasted the drain: "
+                                + String.join(", ", e.transactions())
+                        : "the operation is aborted if a transaction outlasts the drain";
             case EtcdMoveEnded e -> e.summary();
             case CatalogRepaired e -> CatalogSentences.of(e);
             case ArchiveGapFound e -> e.gap().sentence();
@@ -289,7 +297,7 @@ public final class EventSentences {
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _ -> List.of();
             case SiteSwitchAdvanced _, SiteSwitchEnded _, SiteRoleChanged _ -> List.of();
             case JobStarted _, PageDamageChanged _, SystemRestored _, ArchiveGapFound _ -> List.of();
-            case EtcdMoveAdvanced _, EtcdMoveEnded _ -> List.of();
+            case EtcdMoveAdvanced _, EtcdMoveEnded _, TerminationDecided _ -> List.of();
             case CatalogChangeOrdered _, CatalogChangeAbandoned _, CatalogRepaired _ -> List.of();
             case CatalogChanged e -> CatalogSentences.details(e);
             case BranchOpened e -> IntegritySentences.details(e.result());

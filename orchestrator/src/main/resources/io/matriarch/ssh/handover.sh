@@ -160,12 +160,16 @@ describe_patroni() {
     fi
 }
 
-# The pool mode of each PgBouncer that this user runs.
+pooler_setting() { # PID NAME
+    { cd "/proc/$1/cwd" && sed -n "s/^$2 *= *\([A-Za-z0-9_., ]*[A-Za-z0-9_]\).*/\1/p" "$(first_words "$1" 9 | grep '\.ini$')"; } 2>/dev/null </dev/null | tail -n 1
+}
+
+# The pool mode and the ignored startup parameters of each PgBouncer that this user runs.
 describe_poolers() {
     for pid in $(candidates pgbouncer); do
         grep -qsx pgbouncer "/proc/$pid/comm" || continue
-        mode=$({ cd "/proc/$pid/cwd" && sed -n 's/^pool_mode *= *\([a-z]*\).*/\1/p' "$(first_words "$pid" 9 | grep '\.ini$')"; } 2>/dev/null </dev/null | tail -n 1)
-        echo "pooler ${mode:-session}"
+        mode=$(pooler_setting "$pid" pool_mode)
+        echo "pooler ${mode:-session} $(pooler_setting "$pid" ignore_startup_parameters)"
     done
 }
 

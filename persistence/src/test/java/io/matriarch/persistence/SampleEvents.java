@@ -85,6 +85,7 @@ import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.event.TerminationDecided;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.Evidence;
@@ -360,6 +361,8 @@ public final class SampleEvents {
                                 at(30),
                                 Optional.of("etcd is unreachable")),
                         at(31)),
+                new TerminationDecided(
+                        operation(41), true, List.of("pid 4711 (psql, 10.0.0.7, since 12:00:01 UTC)"), at(31)),
                 new EtcdMoveEnded(operation(40), false, "the move was cancelled", at(31)),
                 new CatalogRepaired(
                         ONE, new CatalogReport.Repair(at(30), List.of("ALTER ROLE postgres LOGIN")), at(31)),

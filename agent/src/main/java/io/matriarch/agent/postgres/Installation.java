@@ -12,6 +12,7 @@ import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
 import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
 import io.matriarch.agent.postgres.internal.server.MemberSettings;
 import io.matriarch.agent.postgres.internal.server.OwnerId;
+import io.matriarch.agent.postgres.internal.server.PoolerVersion;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ReplicationLogin;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
@@ -20,6 +21,7 @@ import io.matriarch.agent.postgres.internal.upgrade.UpgradeSettings;
 import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.site.SitePair;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -51,6 +53,7 @@ final class Installation {
     private final AutoConfiguration altered;
     private final ReplicationLogin login;
     private final CheckpointerProof checkpointer = new CheckpointerProof();
+    private volatile Optional<PoolerVersion> pooler = Optional.empty();
 
     Installation(
             Home home, OsAccount account, ServerFiles files, ProgramRunner commands, DeclaredParameters parameters) {
@@ -95,7 +98,15 @@ final class Installation {
                 MemberSettings.delay(settings).filter(_ -> delays),
                 certificate.files(),
                 settings.cluster().around().backups().map(_ -> backrest.restoreCommand(settings)),
-                inheritedParameters());
+                inheritedParameters(),
+                SitePair.isIn(settings.cluster()) && poolerRenamesStatements());
+    }
+
+    /** The version is kept, because the configuration is also written while clients wait for a promotion. */
+    private boolean poolerRenamesStatements() {
+        var version = pooler.or(() -> PoolerVersion.installed(new Commands(account, Path.of("/"))));
+        pooler = version;
+        return version.filter(PoolerVersion::tracksPreparedStatements).isPresent();
     }
 
     /** They replace all defaults, so they have to include what a major upgrade has added. */

@@ -688,6 +688,11 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     @Override
+    public List<String> longTransactions() {
+        return look.longTransactions();
+    }
+
+    @Override
     public void order(ToAgent.ChangeCatalog order) {
         catalog.order(order);
     }

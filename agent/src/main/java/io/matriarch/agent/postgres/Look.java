@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.drain.OpenTransaction;
 import io.matriarch.agent.postgres.internal.parameter.PendingParameters;
 import io.matriarch.agent.postgres.internal.server.ServerTls;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -21,6 +22,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +41,8 @@ final class Look {
      * <p>Who streams comes first: where a primary's WAL ends is not from before that ({@code Acknowledgements} rests on it). Likewise the replay
      * position is read before the WAL receiver's row, so that it exceeds {@code latest_end_lsn} only if the upstream has less WAL.
      */
-    private static final String PREPARE = """
+    private static final String PREPARE =
+            """
             DEALLOCATE ALL;
             PREPARE matriarch_standbys AS
             SELECT application_name, state, sent_lsn, flush_lsn, replay_lsn FROM pg_stat_replication ORDER BY 1;
@@ -71,7 +74,7 @@ final class Look {
                    END AS startup,
                    extract(epoch FROM clock_timestamp() - w.last_msg_receipt_time) AS silence_seconds,
                    current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
-                   - (SELECT count(*)::int FROM pg_stat_activity WHERE backend_type = 'client backend') AS connections,
+                   - clients.count AS connections, clients.long_transactions,
                    CASE WHEN r.standby THEN
                        extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp()
                                           - current_setting('recovery_min_apply_delay')::interval)
@@ -85,8 +88,9 @@ final class Look {
                    $TLS AS tls,
                    pg_conf_load_time()::text AS loaded_at
             FROM (SELECT pg_is_in_recovery() AS standby, pg_last_wal_replay_lsn() AS replayed) r
-            LEFT JOIN pg_stat_wal_receiver w ON true
-            """.replace("$TLS", ServerTls.LOADED);
+            LEFT JOIN pg_stat_wal_receiver w ON true,
+                 (SELECT count(*)::int, $LONG AS long_transactions FROM pg_stat_activity WHERE backend_type = 'client backend') clients
+            """.replace("$TLS", ServerTls.LOADED).replace("$LONG", OpenTransaction.LONG_ONES);
 
     private static final String QUERY = "EXECUTE matriarch_standbys; EXECUTE matriarch_status";
 
@@ -94,6 +98,8 @@ final class Look {
 
     /** The session that has the statements. Planning them takes the server longer than running them. */
     private Optional<Connection> prepared = Optional.empty();
+
+    private volatile String longTransactions = "";
 
     /** @param parameters what was found in earlier looks */
     Look(PendingParameters parameters) {
@@ -118,6 +124,7 @@ final class Look {
             try (var result = statement.getResultSet()) {
                 result.next();
                 var report = report(row(result), standbys);
+                longTransactions = Objects.requireNonNullElse(result.getString("long_transactions"), "");
                 var declared = result.getString("declared");
                 var slots = slots(result);
                 return report.with(parameters
@@ -126,6 +133,11 @@ final class Look {
                         .with(ServerTls.report(result.getString("tls"))));
             }
         }
+    }
+
+    /** Those of the last look, for any thread. */
+    List<String> longTransactions() {
+        return longTransactions.lines().toList();
     }
 
     private static SlotReport slots(ResultSet result) throws SQLException {

@@ -166,6 +166,11 @@ public interface PostgresServer extends AutoCloseable {
     /** Gives a primary the order that its next {@link #converge} carries out. Does not block. */
     default void order(ToAgent.ChangeCatalog order) {}
 
+    /** The oldest transactions of clients at the last observation, for people. */
+    default List<String> longTransactions() {
+        return List.of();
+    }
+
     /** What of that somebody has changed by hand on a primary since; changes nothing. */
     DriftReport drift(Duration patience);
 

@@ -23,13 +23,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +63,7 @@ public final class SiteProbe implements AutoCloseable {
 
     private volatile AgentConfig config;
     private volatile Optional<Deadline> hurry = Optional.empty();
-    private volatile Map<String, String> ownLimits = new TreeMap<>();
+    private volatile @Nullable SiteQuery local;
 
     public SiteProbe(Home home, AgentConfig config, Ticker ticker, Listener listener) {
         this.home = home;
@@ -132,7 +131,7 @@ public final class SiteProbe implements AutoCloseable {
 
     private boolean keepSlot(Connection connection) throws SQLException {
         var own = SiteQuery.on(connection);
-        ownLimits = own.limits();
+        local = own;
         if (SiteAdvert.of(ServerSettings.of(config))
                 .filter(SiteAdvert::promotable)
                 .isEmpty()) {
@@ -200,7 +199,7 @@ public final class SiteProbe implements AutoCloseable {
                 listener.seen(
                         server.address(),
                         found.map(peer -> peer.asPeer(
-                                server.address(), ServerSettings.of(config), ownLimits, closedPorts.orElse(List.of()))),
+                                server.address(), ServerSettings.of(config), local, closedPorts.orElse(List.of()))),
                         answer.problem());
             }
             if (!hurries() && !closedPorts.equals(Optional.of(List.<Integer>of()))) {

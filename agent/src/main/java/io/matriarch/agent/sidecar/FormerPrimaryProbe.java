@@ -30,7 +30,8 @@ final class FormerPrimaryProbe {
 
     /** Begins a handshake and returns at once. */
     void start(InetSocketAddress address) {
-        var reachable = CompletableFuture.supplyAsync(() -> answers(address), Thread::startVirtualThread);
+        var reachable =
+                CompletableFuture.supplyAsync(() -> answers(address, HANDSHAKE_MILLIS), Thread::startVirtualThread);
         early = Optional.of(new Attempt(address, Deadline.in(VALID_FOR, ticker), reachable));
     }
 
@@ -38,12 +39,12 @@ final class FormerPrimaryProbe {
     boolean isReachable(InetSocketAddress address) {
         var recent = early.filter(attempt ->
                 attempt.address().equals(address) && !attempt.expiry().hasPassed());
-        return (recent.isEmpty() || recent.get().reachable().join()) && answers(address);
+        return (recent.isEmpty() || recent.get().reachable().join()) && answers(address, HANDSHAKE_MILLIS);
     }
 
-    private static boolean answers(InetSocketAddress address) {
+    static boolean answers(InetSocketAddress address, int timeoutMillis) {
         try (var socket = new Socket()) {
-            socket.connect(address, HANDSHAKE_MILLIS);
+            socket.connect(address, timeoutMillis);
             return true;
         } catch (ConnectException refused) {
             return true;

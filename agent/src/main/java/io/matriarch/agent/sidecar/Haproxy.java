@@ -35,6 +35,7 @@ final class Haproxy {
     static final String ADMIN_SOCKET = "admin.sock";
     private static final String MASTER_SOCKET = "master.sock";
     private static final String STATE_FILE = "servers.state";
+    private static final String CANCEL = "matriarch_cancel";
     private static final String ROOTS = "root.crt";
     private static final String WORKERS_MAP = "workers.map";
 
@@ -205,8 +206,17 @@ final class Haproxy {
                 "option redispatch 1",
                 "retries 3",
                 "timeout connect 5s",
-                "timeout client 24h",
-                "timeout server 24h",
+                // PostgreSQL has no such limit, and HAProxy takes no longer one.
+                "timeout client 24d",
+                "timeout server 24d",
+                // The keepalives that PostgreSQL has, so that a lost client's locks are released as soon.
+                "option tcpka",
+                "clitcpka-idle 5s",
+                "clitcpka-intvl 2s",
+                "clitcpka-cnt 3",
+                "srvtcpka-idle 5s",
+                "srvtcpka-intvl 2s",
+                "srvtcpka-cnt 3",
                 // For the answer of an agent that may be slow; a lost host fails the connection within one interval.
                 "timeout check %dms"
                         .formatted(Timings.of(situation.config().settings())
@@ -214,6 +224,11 @@ final class Haproxy {
                                 .toMillis()));
         statistics();
         services(situation).forEach(this::service);
+        section(
+                "backend " + CANCEL,
+                "mode tcp",
+                "server agent unix@../%s send-proxy maxconn 32 check inter 10s downinter 1s rise 1 fall 1"
+                        .formatted(CancelRelay.SOCKET));
         return String.join("\n", lines) + "\n";
     }
 
@@ -260,6 +275,13 @@ final class Haproxy {
             // server.
             // With a data filter it does, and this filter does nothing else.
             body("filter trace quiet");
+        }
+        if (hasSessionsOnSeveralMembers(service)) {
+            body(
+                    "tcp-request inspect-delay 1s",
+                    "tcp-request content accept if { req.len ge 8 }",
+                    "use_backend %1$s if { req.payload(4,4) -m bin %2$08x } { nbsrv(%1$s) gt 0 }"
+                            .formatted(CANCEL, CancelRelay.REQUEST_CODE));
         }
         https(situation).ifPresent(_ -> awaitAgent());
         body(
@@ -316,6 +338,23 @@ final class Haproxy {
                 "http-check connect default");
     }
 
+    /** Whether a cancel request, which is a connection of its own, could be sent to another member than its session. */
+    private boolean hasSessionsOnSeveralMembers(ServiceSpec service) {
+        return isPooled(service)
+                || (service.destinationPort() == situation.config().settings().port()
+                        && !ServiceMembers.ASKS_WHO_LEADS.contains(service.check()));
+    }
+
+    /** Every address at which a session that came in on {@code servicePort} can be. */
+    static List<InetSocketAddress> serversBehind(Situation situation, int servicePort) {
+        return services(situation).stream()
+                .filter(service -> service.port() == servicePort)
+                .flatMap(service -> situation.config().members().stream()
+                        .map(member -> new InetSocketAddress(member.address().value(), port(situation, service))))
+                .distinct()
+                .toList();
+    }
+
     /** Whether it ends at poolers: whoever is connected to one may stay while its server is away. */
     private boolean isPooled(ServiceSpec service) {
         return situation
@@ -341,7 +380,7 @@ final class Haproxy {
         var interval = wanted.compareTo(SHORTEST_INTERVAL) < 0
                 ? SHORTEST_INTERVAL
                 : wanted.compareTo(LONGEST_INTERVAL) > 0 ? LONGEST_INTERVAL : wanted;
-        return "inter %dms fastinter %dms downinter %dms rise 2 fall 2 on-marked-down shutdown-sessions maxconn 3000 maxqueue 128"
+        return "inter %dms fastinter %dms downinter %dms rise 2 fall 2 on-marked-down shutdown-sessions"
                 .formatted(interval.toMillis(), interval.toMillis() / 4, interval.toMillis() / 2);
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.postgres.Commands;
+import io.matriarch.agent.postgres.internal.server.ProgramPath;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,7 @@ record HaproxyVersion(int major, int minor) {
 
     /** Empty if none is installed. */
     static Optional<HaproxyVersion> installed(Commands commands) {
-        return SidecarProcess.find("haproxy")
+        return ProgramPath.find("haproxy")
                 .map(program -> commands.run(List.of(program, "-v"), TIMEOUT))
                 .flatMap(ran -> ran instanceof Commands.Ran.Exited exited ? parse(exited.output()) : Optional.empty());
     }

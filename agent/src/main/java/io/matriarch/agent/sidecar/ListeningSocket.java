@@ -45,7 +45,7 @@ record ListeningSocket(InetSocketAddress endpoint, long uid, long inode) {
     }
 
     /** The address is printed as 32-bit words in the processor's byte order. */
-    private static InetSocketAddress parse(String hex) throws IOException {
+    static InetSocketAddress parse(String hex) throws IOException {
         var colon = hex.indexOf(':');
         var address = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());
         for (var at = 0; at < colon; at += 8) {

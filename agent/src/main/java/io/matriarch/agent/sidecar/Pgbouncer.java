@@ -10,6 +10,7 @@ import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.AccessSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
@@ -18,6 +19,7 @@ import io.matriarch.protocol.spec.RoleSpec;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -43,6 +45,8 @@ final class Pgbouncer {
 
     static final String CONFIGURATION = "pgbouncer.ini";
     static final String DATABASES = "[databases]";
+
+    static final int MAX_CLIENTS = 20_000;
 
     private static final DatabaseName MAINTENANCE = new DatabaseName("postgres");
     /** Who belongs to one of these may see the statistics of PostgreSQL, and so those of its pooler. */
@@ -120,16 +124,16 @@ final class Pgbouncer {
         var files = new TreeMap<String, String>();
         var tls = new PoolerTls(config, pooler, home());
         files.putAll(tls.files());
-        files.put(
-                CONFIGURATION,
-                situation
-                        .otherSite()
-                        .filter(_ -> name.equals(OF_LEADER))
-                        .map(site -> configuration(
-                                port,
-                                Optional.of(connection(site.address().value(), site.port())),
-                                tls.towardsOtherSite()))
-                        .orElseGet(() -> configuration(port, server.flatMap(this::connection), tls.settings(server))));
+        var site = situation.otherSite().filter(_ -> name.equals(OF_LEADER));
+        var hop = site.isPresent()
+                ? Hop.OTHER_SITE
+                : server.equals(Optional.of(config.instance())) ? Hop.SERVER : Hop.MEMBER;
+        var settings = settings(port);
+        settings.putAll(hop.settings(pooler));
+        settings.putAll(site.isPresent() ? tls.towardsOtherSite() : tls.settings(server));
+        var connection = site.map(other -> connection(other.address().value(), other.port()))
+                .or(() -> server.flatMap(this::connection));
+        files.put(CONFIGURATION, configuration(connection, hop, settings));
         files.put("users.txt", users());
         var leads = server.equals(situation.leader());
         files.put(
@@ -171,18 +175,16 @@ final class Pgbouncer {
         return "host=%s port=%d".formatted(quoted(host), port);
     }
 
-    private String configuration(int port, Optional<String> connection, Map<String, String> tls) {
+    private String configuration(Optional<String> connection, Hop hop, Map<String, String> settings) {
         var lines = new ArrayList<String>();
         lines.add("; Written by Matriarch; changes made here are lost.");
         lines.add(DATABASES);
-        connection.ifPresent(way -> databases().forEach(database -> lines.add(line(database, way))));
+        connection.ifPresent(way -> databases().forEach(database -> lines.add(line(hop.limits(database), way))));
         lines.add("[users]");
         pooler.users().stream()
                 .filter(user -> user.mode().isPresent() || user.most().isPresent())
-                .forEach(user -> lines.add(line(user)));
+                .forEach(user -> lines.add(line(hop.limits(user))));
         lines.add("[pgbouncer]");
-        var settings = settings(port);
-        settings.putAll(tls);
         settings.forEach((name, value) -> lines.add(name + " = " + value));
         return String.join("\n", lines) + "\n";
     }
@@ -255,23 +257,24 @@ final class Pgbouncer {
                 names(role -> role.memberOf().stream().anyMatch(WATCHERS::contains))
                         .collect(Collectors.joining(", ")));
         settings.put("pool_mode", word(pooler.mode()));
-        settings.put("max_client_conn", "20000");
+        settings.put("max_client_conn", String.valueOf(MAX_CLIENTS));
+        settings.put("listen_backlog", "4096");
         if (preparedStatements) {
             settings.put("max_prepared_statements", "200");
         }
-        settings.put("default_pool_size", "32");
-        settings.put("reserve_pool_size", "32");
         settings.put("reserve_pool_timeout", "1");
         // Drivers send it with every connection; it changes how numbers look, and only in versions long gone.
-        settings.put("ignore_startup_parameters", "extra_float_digits");
+        var ignored = new LinkedHashSet<>(List.of("extra_float_digits"));
+        config.settings().value(NamedSetting.POOLER_IGNORED).ifPresent(ignored::addAll);
+        settings.put("ignore_startup_parameters", String.join(", ", ignored));
         // Whoever lost its server has the next one as soon as there is one.
         settings.put("server_login_retry", "0.1");
-        settings.put("server_connect_timeout", "2");
         settings.put("server_fast_close", "1");
         settings.put("tcp_keepidle", "5");
         settings.put("tcp_keepintvl", "2");
         settings.put("tcp_keepcnt", "3");
-        settings.put("tcp_user_timeout", "10000");
+        // Linux applies this timeout also to a live client that reads slowly.
+        settings.put("tcp_user_timeout", "0");
         settings.put("log_connections", "0");
         settings.put("log_disconnections", "0");
         return settings;

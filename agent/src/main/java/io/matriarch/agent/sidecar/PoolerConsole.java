@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ final class PoolerConsole {
     /** PAUSE answers when all transactions have ended, and holds without an answer too: one long transaction holds up nobody. */
     private static final Duration PAUSE_TIMEOUT = Duration.ofSeconds(1);
 
+    private static final Duration SERVER_LOGINS = Duration.ofMillis(250);
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(10);
@@ -58,14 +60,28 @@ final class PoolerConsole {
     void tell(List<String> commands) throws IOException {
         try (var channel = connect()) {
             for (var command : commands) {
+                if (command.equals("PAUSE") || command.equals("RELOAD")) {
+                    awaitServerLogins(channel);
+                }
                 send(channel, query(command));
                 if (!command.equals("PAUSE")) {
                     answer(channel, command, COMMAND_TIMEOUT);
-                } else if (!awaitReady(channel, waiting.deadline(PAUSE_TIMEOUT), new Table())) {
+                } else if (!awaitReady(channel, waiting.deadline(PAUSE_TIMEOUT), new Table(_ -> false))) {
                     LOG.info("{} has not finished {} yet", socket, commands);
                 }
             }
         }
+    }
+
+    /** PgBouncer counts a server login that it cuts short as failed, and that pool then rejects queries until another login has succeeded. */
+    private void awaitServerLogins(SocketChannel channel) throws IOException {
+        var deadline = waiting.deadline(SERVER_LOGINS);
+        do {
+            send(channel, query("SHOW POOLS"));
+        } while (answer(channel, "SHOW POOLS", COMMAND_TIMEOUT).rows.stream()
+                        .anyMatch(pool -> !"0".equals(pool.get("sv_login")))
+                && !deadline.hasPassed()
+                && pause());
     }
 
     /**
@@ -74,14 +90,23 @@ final class PoolerConsole {
      * @throws SocketTimeoutException when there is none in time
      */
     List<SortedMap<String, String>> ask(String question) throws IOException {
+        return ask(question, _ -> true);
+    }
+
+    /** Keeps only the wanted rows, because there can be one for each client. */
+    List<SortedMap<String, String>> ask(String question, Predicate<SortedMap<String, String>> wanted)
+            throws IOException {
         try (var channel = connect()) {
             send(channel, query(question));
-            return answer(channel, question, QUESTION_TIMEOUT).rows;
+            return answer(channel, question, QUESTION_TIMEOUT, new Table(wanted)).rows;
         }
     }
 
     private Table answer(SocketChannel channel, String request, Duration timeout) throws IOException {
-        var answer = new Table();
+        return answer(channel, request, timeout, new Table(_ -> true));
+    }
+
+    private Table answer(SocketChannel channel, String request, Duration timeout, Table answer) throws IOException {
         if (!awaitReady(channel, waiting.deadline(timeout), answer)) {
             throw new SocketTimeoutException("%s does not respond to %s".formatted(socket, request));
         }
@@ -109,6 +134,11 @@ final class PoolerConsole {
 
         private final List<String> columns = new ArrayList<>();
         private final List<SortedMap<String, String>> rows = new ArrayList<>();
+        private final Predicate<SortedMap<String, String>> wanted;
+
+        Table(Predicate<SortedMap<String, String>> wanted) {
+            this.wanted = wanted;
+        }
 
         private void describe(ByteBuffer message) {
             columns.clear();
@@ -131,7 +161,9 @@ final class PoolerConsole {
                     message.position(message.position() + length);
                 }
             }
-            rows.add(row);
+            if (wanted.test(row)) {
+                rows.add(row);
+            }
         }
 
         private static String text(ByteBuffer bytes) {

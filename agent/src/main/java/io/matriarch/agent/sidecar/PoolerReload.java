@@ -49,15 +49,6 @@ record PoolerReload(Sidecar wanted, List<SortedMap<String, String>> loaded) {
         return commands;
     }
 
-    /** Whether it goes on to the next port of the same host, as after a switch of sites. */
-    boolean onlyMovesToNextPort() {
-        return loaded.stream()
-                .anyMatch(row -> row.getOrDefault("port", "").matches("\\d+")
-                        && configuration()
-                                .contains("host='%s' port=%d "
-                                        .formatted(row.get("host"), Integer.parseInt(row.get("port")) + 1)));
-    }
-
     private List<String> removed() {
         var configured = configured();
         return loaded.stream()

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the services of this host that lead nowhere, by HAProxy's checks and by a login through one port after the other. For one thread. */
+/** Finds the services of this host that are at a limit or lead nowhere, by HAProxy's checks and by a login through one port after the other. For one thread. */
 final class ServiceProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServiceProbe.class);
@@ -43,6 +43,7 @@ final class ServiceProbe {
 
     private final Map<String, String> failedLogins = new TreeMap<>();
     private final boolean poolerShowsState;
+    private final LostClients lostClients;
     /** The members with which the offline service last had a server. Every cluster has that service, also one that has no use for it. */
     private List<Member> servedOffline = List.of();
 
@@ -53,6 +54,7 @@ final class ServiceProbe {
         this.poolerShowsState = poolerShowsState;
         this.directory = directory;
         this.waiting = waiting;
+        this.lostClients = new LostClients(directory, waiting);
         this.nextLogin = waiting.deadline(Duration.ZERO);
     }
 
@@ -68,6 +70,7 @@ final class ServiceProbe {
                                         : LoginProbe.interval(
                                                 situation.get().config().settings()));
                 try {
+                    endLostClients(situation.get().config());
                     problem = round(situation.get());
                     troubles.tell("the service probe", problem);
                 } catch (RuntimeException bug) {
@@ -76,6 +79,16 @@ final class ServiceProbe {
             }
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void endLostClients(AgentConfig config) {
+        try {
+            if (!config.keepsHandsOff()) {
+                lostClients.end(config);
+            }
+        } catch (IOException failure) {
+            LOG.debug("cannot end the sessions of lost clients: {}", failure.getMessage());
         }
     }
 
@@ -92,6 +105,10 @@ final class ServiceProbe {
                 LOG.debug("HAProxy does not answer, which its worker reports: {}", down.getMessage());
             }
         }
+        settings.around().pooler().filter(_ -> !now.betweenLeaders()).ifPresent(pooler -> {
+            examinePooler(Pgbouncer.OWN, pooler.port(), problems);
+            examinePooler(Pgbouncer.OF_LEADER, pooler.leaderPort(), problems);
+        });
         failing.keySet().retainAll(problems.keySet());
         failedLogins.keySet().retainAll(problems.keySet());
         return problems.entrySet().stream()
@@ -102,9 +119,21 @@ final class ServiceProbe {
                 .reduce("%s; %s"::formatted);
     }
 
+    private void examinePooler(String name, int port, Map<String, String> problems) {
+        try {
+            var console = new PoolerConsole(directory.resolve(name).resolve(Pgbouncer.socket(port)), waiting);
+            ClientLimits.ofPooler(port, console.ask("SHOW POOLS")).ifPresent(limit -> problems.put(name, limit));
+        } catch (IOException down) {
+            LOG.debug("{} does not answer, which its worker reports: {}", name, down.getMessage());
+        }
+    }
+
     private void examine(Situation now, Map<String, String> problems) throws IOException {
         var config = now.config();
-        var rows = SidecarProcess.ask(directory.resolve("haproxy").resolve(Haproxy.ADMIN_SOCKET), "show stat -1 4 -1")
+        var socket = directory.resolve("haproxy").resolve(Haproxy.ADMIN_SOCKET);
+        ClientLimits.ofHaproxy(SidecarProcess.ask(socket, "show info"))
+                .ifPresent(limit -> problems.put("haproxy", limit));
+        var rows = SidecarProcess.ask(socket, "show stat -1 5 -1")
                 .lines()
                 .map(line -> line.split(",", STATUS_COLUMN + 2))
                 .filter(row -> row.length > STATUS_COLUMN)
@@ -117,7 +146,13 @@ final class ServiceProbe {
         }
         for (var service : services) {
             var name = Haproxy.name(now, service);
-            var servers = rows.stream().filter(row -> row[0].equals(name)).toList();
+            var own = rows.stream().filter(row -> row[0].equals(name)).toList();
+            var limit = ClientLimits.ofService(service, own);
+            if (limit.isPresent()) {
+                problems.put(name, limit.get());
+                continue;
+            }
+            var servers = own.stream().filter(row -> !row[1].equals("FRONTEND")).toList();
             var up = servers.stream()
                     .filter(row -> row[STATUS_COLUMN].startsWith("UP"))
                     .map(row -> row[1])

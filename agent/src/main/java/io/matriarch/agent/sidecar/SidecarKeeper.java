@@ -3,9 +3,11 @@ package io.matriarch.agent.sidecar;
 import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.server.PoolerVersion;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
 import io.matriarch.protocol.spec.PoolMode;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +40,9 @@ public final class SidecarKeeper implements AutoCloseable {
     private final Optional<PoolerVersion> pooler;
     private final Optional<HaproxyVersion> haproxy;
     private Optional<Situation> situation = Optional.empty();
+    private List<Sidecar> directed = List.of();
     private boolean readOnly;
+    private boolean draining;
 
     /**
      * @param directory of the instance; each sidecar has one of its own in there
@@ -66,6 +71,9 @@ public final class SidecarKeeper implements AutoCloseable {
             var probe = new ServiceProbe(
                     directory, waiting, pooler.filter(PoolerVersion::showsState).isPresent());
             threads.add(Thread.ofVirtual().name("service probe").start(() -> probe.run(this::current, troubles)));
+            threads.add(Thread.ofVirtual()
+                    .name("cancel relay")
+                    .start(new CancelRelay(directory, account, this::current)::run));
         }
         if (next.betweenLeaders() && situation.filter(Situation::betweenLeaders).isEmpty()) {
             Pgbouncer.ofRemotePrimary(next).ifPresent(formerPrimary::start);
@@ -73,8 +81,13 @@ public final class SidecarKeeper implements AutoCloseable {
         situation = Optional.of(next);
         var transactions = next.config().settings().around().pooler().filter(spec -> spec.mode() != PoolMode.SESSION);
         troubles.tell("PgBouncer's version", transactions.flatMap(_ -> pooler).flatMap(PoolerVersion::advice));
+        direct(next);
+    }
+
+    private void direct(Situation next) {
         var wanted = new TreeMap<String, Sidecar>();
-        wanted(next).forEach(sidecar -> wanted.put(sidecar.name(), sidecar));
+        directed = wanted(next);
+        directed.forEach(sidecar -> wanted.put(sidecar.name(), sidecar));
         wanted.keySet().forEach(this::worker);
         workers.forEach((name, worker) -> {
             worker.suspend(next.config().keepsHandsOff());
@@ -85,7 +98,7 @@ public final class SidecarKeeper implements AutoCloseable {
     /** A pool tells clients the parameters of its first server connection until RECONNECT, also {@code default_transaction_read_only}. */
     public synchronized void considerReadOnly(boolean now) {
         if (readOnly && !now) {
-            for (var sidecar : situation.map(this::wanted).orElse(List.of())) {
+            for (var sidecar : directed) {
                 if (sidecar.reload() instanceof Reload.Console console) {
                     Thread.startVirtualThread(
                             () -> reconnect(directory.resolve(sidecar.name()).resolve(console.socket())));
@@ -104,7 +117,46 @@ public final class SidecarKeeper implements AutoCloseable {
     }
 
     private synchronized Situation current() {
-        return situation.orElseThrow();
+        return withDrain(situation.orElseThrow());
+    }
+
+    private Situation withDrain(Situation now) {
+        return draining
+                ? new Situation(now.config(), now.leader(), true, Optional.of(true), now.retired(), now.otherSite())
+                : now;
+    }
+
+    /** Pauses the poolers that lead to the local server, or leaves that to the situation again. Returns at once. */
+    public synchronized void holdClients(boolean on) {
+        if (draining != on) {
+            draining = on;
+            situation.ifPresent(this::direct);
+        }
+    }
+
+    /** How many transactions the paused poolers still have; empty until all have been paused. A session in session pooling does not count. */
+    public OptionalInt pooledTransactions() {
+        var count = 0;
+        for (var entry : poolers().entrySet()) {
+            var sidecar = entry.getValue();
+            if (sidecar.orders().contains("PAUSE") && sidecar.reload() instanceof Reload.Console console) {
+                if (!entry.getKey().isAt(sidecar)) {
+                    return OptionalInt.empty();
+                }
+                try {
+                    count += new PoolerConsole(directory.resolve(sidecar.name()).resolve(console.socket()), waiting)
+                            .ask("SHOW POOLS").stream()
+                                    .filter(pool -> !"session".equals(pool.get("pool_mode")))
+                                    .mapToInt(pool -> Integer.parseInt(pool.getOrDefault("sv_active", "0")))
+                                    .sum();
+                } catch (SocketTimeoutException unknown) {
+                    return OptionalInt.empty();
+                } catch (IOException down) {
+                    LOG.debug("{} does not run, so it has no transactions", sidecar);
+                }
+            }
+        }
+        return OptionalInt.of(count);
     }
 
     /** Whether {@link #consider} has been called. */
@@ -114,7 +166,7 @@ public final class SidecarKeeper implements AutoCloseable {
 
     private List<Sidecar> wanted(Situation now) {
         return Entourage.of(
-                now,
+                withDrain(now),
                 pooler.filter(PoolerVersion::tracksPreparedStatements).isPresent(),
                 haproxy.map(HaproxyVersion::takesFilter).orElse(true));
     }
@@ -125,17 +177,20 @@ public final class SidecarKeeper implements AutoCloseable {
      */
     public void settle(Duration patience) {
         var deadline = waiting.deadline(patience);
-        Map<SidecarWorker, Sidecar> poolers = new LinkedHashMap<>();
-        synchronized (this) {
-            situation.map(this::wanted).orElse(List.of()).stream()
-                    .filter(sidecar -> sidecar.reload() instanceof Reload.Console)
-                    .forEach(sidecar -> poolers.put(worker(sidecar.name()), sidecar));
-        }
+        var poolers = poolers();
         waiting.until(
                 deadline,
                 BETWEEN_LOOKS_AT_POOLERS,
                 () -> poolers.entrySet().stream()
                         .allMatch(pooler -> pooler.getKey().isAt(pooler.getValue())));
+    }
+
+    private synchronized Map<SidecarWorker, Sidecar> poolers() {
+        Map<SidecarWorker, Sidecar> poolers = new LinkedHashMap<>();
+        directed.stream()
+                .filter(sidecar -> sidecar.reload() instanceof Reload.Console)
+                .forEach(sidecar -> poolers.put(worker(sidecar.name()), sidecar));
+        return poolers;
     }
 
     private SidecarWorker worker(String name) {

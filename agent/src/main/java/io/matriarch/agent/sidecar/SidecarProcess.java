@@ -5,6 +5,7 @@ import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.server.ProcessExit;
+import io.matriarch.agent.postgres.internal.server.ProgramPath;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
 import java.io.ByteArrayOutputStream;
@@ -57,14 +58,12 @@ final class SidecarProcess {
     private static final Pattern REASON =
             Pattern.compile("(alert|error|fatal)(?!.*no server available)", Pattern.CASE_INSENSITIVE);
 
-    /** Where Debian puts servers, which is not on everybody's path. */
-    private static final List<String> MORE_PLACES = List.of("/usr/sbin", "/sbin", "/usr/local/sbin");
-
     private final String name;
     private final Path home;
     private final OsAccount account;
     private final Waiting waiting;
     private final FormerPrimaryProbe formerPrimary;
+    private final UnreachableServers unreachable = new UnreachableServers();
     private Optional<Processes.Stat> process = Optional.empty();
 
     SidecarProcess(String name, Path directory, OsAccount account, Waiting waiting, FormerPrimaryProbe formerPrimary) {
@@ -173,7 +172,7 @@ final class SidecarProcess {
 
     /** Whether its program is on this machine. */
     static boolean isInstalled(Sidecar sidecar) {
-        return find(sidecar.command().getFirst()).isPresent();
+        return ProgramPath.find(sidecar.command().getFirst()).isPresent();
     }
 
     void start(Sidecar sidecar) throws IOException {
@@ -256,6 +255,27 @@ final class SidecarProcess {
         }
     }
 
+    /**
+     * Ends the transactions that the primary's pooler has passed on to an unreachable host.
+     *
+     * @throws IOException if its settings may have been left changed
+     */
+    void closeUnreachableServers(Sidecar sidecar) throws IOException {
+        if (name.equals(Pgbouncer.OF_LEADER) && sidecar.reload() instanceof Reload.Console pooler) {
+            List<InetSocketAddress> lost;
+            try {
+                lost = unreachable.among(console(pooler).ask("SHOW SERVERS"));
+            } catch (IOException reportedByTheProbe) {
+                return;
+            }
+            if (!lost.isEmpty()) {
+                note(RELOADING);
+                StaleServerConnections.closeTo(lost, console(pooler), waiting);
+                note(sidecar.fingerprint());
+            }
+        }
+    }
+
     private PoolerConsole console(Reload.Console pooler) {
         return new PoolerConsole(home.resolve(pooler.socket()), waiting);
     }
@@ -301,12 +321,7 @@ final class SidecarProcess {
     private void reloadPooler(Sidecar sidecar, PoolerConsole console) throws IOException {
         note(RELOADING);
         try {
-            var reload = new PoolerReload(sidecar, console.ask("SHOW DATABASES"));
-            if (reload.onlyMovesToNextPort()) {
-                PoolGrowth.stopUntil(console, waiting, () -> console.tell(reload.commands()));
-            } else {
-                console.tell(reload.commands());
-            }
+            console.tell(new PoolerReload(sidecar, console.ask("SHOW DATABASES")).commands());
             StaleServerConnections.close(console, waiting, formerPrimary);
         } catch (SocketTimeoutException unknown) {
             // After a mere silence the worker would assume that the former configuration still holds.
@@ -441,22 +456,7 @@ final class SidecarProcess {
     }
 
     private static List<String> found(List<String> command) {
-        var program = find(command.getFirst()).orElse(command.getFirst());
+        var program = ProgramPath.find(command.getFirst()).orElse(command.getFirst());
         return Stream.concat(Stream.of(program), command.stream().skip(1)).toList();
-    }
-
-    static Optional<String> find(String program) {
-        if (program.contains("/")) {
-            return Files.isExecutable(Path.of(program)) ? Optional.of(program) : Optional.empty();
-        }
-        var path = Optional.ofNullable(System.getenv("PATH")).orElse("/usr/bin:/bin");
-        return Stream.concat(Stream.of(path.split(":", -1)), MORE_PLACES.stream())
-                .map(directory -> Path.of(directory, program))
-                .filter(Files::isExecutable)
-                .map(Path::toString)
-                .findFirst()
-                // Only Debian and Ubuntu rename it.
-                .or(() ->
-                        program.equals("prometheus-postgres-exporter") ? find("postgres_exporter") : Optional.empty());
     }
 }

@@ -156,10 +156,20 @@ final class SidecarWorker implements Runnable {
             if (upkeep.isProbeDue(ticker.nanos() - probedNanos)) {
                 probedNanos = Upkeep.probeTime(ticker.nanos());
                 probe();
+                upkeep.taken().filter(_ -> upkeep.silences() == 0).ifPresent(this::closeUnreachableServers);
             }
             upkeep.taken()
                     .filter(_ -> mayHaveFormerWorkers && upkeep.silences() == 0)
                     .ifPresent(this::disconnectFromLostHosts);
+        }
+    }
+
+    /** A failure leads to a reload, which restores the settings. */
+    private void closeUnreachableServers(Sidecar running) {
+        try {
+            process.closeUnreachableServers(running);
+        } catch (IOException failure) {
+            upkeep = upkeep.failed("%s: %s".formatted(name, failure.getMessage()), ticker.nanos());
         }
     }
 

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Closes a PgBouncer's connections to a former primary whose host is unreachable.
  *
  * <p>After {@code RELOAD}, PgBouncer lets running transactions finish on the old server. A lost host sends no reset, so they would wait for
- * {@code tcp_user_timeout}, and occupy the pool meanwhile. A former primary that is reachable, as after a switchover, is left alone.
+ * TCP to give up, and occupy the pool meanwhile. A former primary that is reachable, as after a switchover, is left alone.
  *
  * <p>They are closed by setting {@code query_timeout} until PgBouncer's next maintenance pass, of which there are three a second. {@code KILL}
  * must not be used, because it frees pools (see {@link PoolerReload}). {@code KILL_CLIENT} needs version 1.24, and does not find a client
@@ -41,12 +41,18 @@ final class StaleServerConnections {
 
     private final PoolerConsole console;
     private final Waiting waiting;
-    private final FormerPrimaryProbe probe;
+    private final Predicate<InetSocketAddress> reachable;
+    private final boolean sparesConfiguredHost;
     private final long reloadedNanos;
     private final Map<String, Boolean> reachableHosts = new TreeMap<>();
 
-    private StaleServerConnections(PoolerConsole console, Waiting waiting, FormerPrimaryProbe probe) {
-        this.probe = probe;
+    private StaleServerConnections(
+            PoolerConsole console,
+            Waiting waiting,
+            Predicate<InetSocketAddress> reachable,
+            boolean sparesConfiguredHost) {
+        this.reachable = reachable;
+        this.sparesConfiguredHost = sparesConfiguredHost;
         this.console = console;
         this.waiting = waiting;
         this.reloadedNanos = waiting.ticker().nanos();
@@ -58,7 +64,12 @@ final class StaleServerConnections {
      * @throws IOException if settings may have been left changed; the next {@code RELOAD} resets them
      */
     static void close(PoolerConsole console, Waiting waiting, FormerPrimaryProbe probe) throws IOException {
-        new StaleServerConnections(console, waiting, probe).closeAll();
+        new StaleServerConnections(console, waiting, probe::isReachable, true).closeAll();
+    }
+
+    /** The same at any time, for addresses that are known to be unreachable. */
+    static void closeTo(List<InetSocketAddress> lost, PoolerConsole console, Waiting waiting) throws IOException {
+        new StaleServerConnections(console, waiting, address -> !lost.contains(address), false).closeAll();
     }
 
     private void closeAll() throws IOException {
@@ -66,7 +77,7 @@ final class StaleServerConnections {
         if (affected.isEmpty()) {
             return;
         }
-        LOG.warn("closing PgBouncer's connections of {} to the former primary, which is unreachable", affected);
+        LOG.warn("closing PgBouncer's connections of {} to an unreachable host", affected);
         while (sinceReload().compareTo(QUEUE_GRACE) < 0
                 && mayHaveWaitedLongerThan(sinceReload(), console.ask("SHOW POOLS"))) {
             pause();
@@ -87,7 +98,7 @@ final class StaleServerConnections {
                 return;
             }
         } while (!deadline.hasPassed());
-        LOG.warn("some clients still send to the former primary; tcp_user_timeout will close their connections");
+        LOG.warn("some clients still send to the unreachable host; their connections are closed later");
     }
 
     private Duration sinceReload() {
@@ -125,8 +136,8 @@ final class StaleServerConnections {
     private SortedSet<String> affectedDatabases() throws IOException {
         return databases(
                 console.ask("SHOW SERVERS"),
-                console.ask("SHOW DATABASES"),
-                address -> reachableHosts.computeIfAbsent(address.getHostString(), _ -> probe.isReachable(address)));
+                sparesConfiguredHost ? console.ask("SHOW DATABASES") : List.of(),
+                address -> reachableHosts.computeIfAbsent(address.getHostString(), _ -> reachable.test(address)));
     }
 
     /** The databases with a connection in use to an unreachable address that is not their configured host. Probes each address once. */

@@ -117,7 +117,8 @@ class InheritedConfigurationTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                InheritedConfiguration.of(home).map(InheritedConfiguration::parameters));
+                InheritedConfiguration.of(home).map(InheritedConfiguration::parameters),
+                false);
         return Configuration.valuesIn(configuration.render(role));
     }
 }

@@ -2,7 +2,6 @@ package io.matriarch.agent.sidecar;
 
 import static io.matriarch.testing.Eventually.asserting;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PasswordLookup;
@@ -165,72 +164,6 @@ final class PoolerLoginsIT {
 
             assertThat(userOf(connection)).isEqualTo("bob");
         }
-    }
-
-    @Test
-    void aPoolDoesNotGrowAroundAReloadAndOthersKeepTheirConnections() throws Exception {
-        try (var busy = connect(SHOP, "alice", "");
-                var next = connect(SHOP, "alice", "")) {
-            busy.setAutoCommit(false);
-            assertThat(userOf(busy)).isEqualTo("alice");
-            var settings = show("CONFIG");
-
-            assertThat(logIn("bob", "")).isEqualTo("bob");
-
-            var statement = new CompletableFuture<String>();
-            PoolGrowth.stopUntil(console, WAITING, () -> {
-                var _ = statement.completeAsync(() -> userOf(next), Thread::startVirtualThread);
-                asserting(
-                        LIMIT,
-                        () -> assertThat(show("POOLS"))
-                                .anySatisfy(pool -> assertThat(pool)
-                                        .containsEntry("cl_waiting", "1")
-                                        .containsEntry("sv_active", "1")
-                                        .containsEntry("sv_login", "0")
-                                        .doesNotContainEntry("maxwait", "0")));
-                assertThat(show("SERVERS")).anySatisfy(row -> assertThat(row).containsEntry("user", "bob"));
-                console.tell(List.of("RELOAD"));
-            });
-
-            assertThat(statement.get()).isEqualTo("alice");
-            assertThat(userOf(busy)).isEqualTo("alice");
-            assertThat(show("CONFIG")).isEqualTo(settings);
-        }
-    }
-
-    @Test
-    void poolsGrowAgainAfterAFailedReload() {
-        var settings = show("CONFIG");
-
-        assertThatThrownBy(() -> PoolGrowth.stopUntil(console, WAITING, () -> {
-                    throw new IOException("no reload");
-                }))
-                .hasMessage("no reload");
-
-        assertThat(show("CONFIG")).isEqualTo(settings);
-    }
-
-    @Test
-    void aReloadThatCannotReadTheFileIsAFailure() throws IOException {
-        var settings = show("CONFIG");
-        var file = directory.resolve(Pgbouncer.OF_LEADER).resolve(Pgbouncer.CONFIGURATION);
-        var aside = Files.move(file, file.resolveSibling("aside"));
-
-        assertThatThrownBy(() -> PoolGrowth.stopUntil(console, WAITING, () -> console.tell(List.of("RELOAD"))))
-                .hasMessageContaining("has not loaded");
-
-        assertThat(show("CONFIG")).isEqualTo(settings);
-        Files.move(aside, file);
-    }
-
-    @Test
-    void aRepeatedReloadDoesNotKeepTheSettingsThatAKilledAgentLeft() throws IOException {
-        var settings = show("CONFIG");
-        console.tell(List.of("SET default_pool_size = 1", "SET reserve_pool_timeout = 0"));
-
-        PoolGrowth.stopUntil(console, WAITING, () -> console.tell(List.of("RELOAD")));
-
-        assertThat(show("CONFIG")).isEqualTo(settings);
     }
 
     @Test

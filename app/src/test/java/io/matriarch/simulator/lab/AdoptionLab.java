@@ -59,6 +59,7 @@ final class AdoptionLab implements AutoCloseable {
     private final Sshd sshd;
     private final Api api;
     private final OrchestratorServer orchestrator;
+    private String sshdSettings = "";
 
     AdoptionLab() {
         this(new Net("mxad", "10.97.37"), BIN);
@@ -94,6 +95,24 @@ final class AdoptionLab implements AutoCloseable {
         startBalancer();
     }
 
+    /** Gives the hosts PgBouncer 1.24 of Debian 13, whichever is installed. To be called before the build. */
+    void useNewPgbouncer() throws IOException, InterruptedException {
+        var directory = "/var/cache/matriarch-pgbouncer";
+        var install = new ProcessBuilder("../scripts/debian-13-program", "/usr/sbin/pgbouncer", directory)
+                .redirectErrorStream(true)
+                .start();
+        var output = new String(install.getInputStream().readAllBytes(), UTF_8);
+        if (install.waitFor() != 0) {
+            throw new IOException(output);
+        }
+        sshdSettings = "SetEnv PATH=%s/bin:/usr/local/bin:/usr/bin:/bin\n".formatted(directory);
+    }
+
+    /** Pulls the host's cable, or plugs it in again. */
+    void cut(int host, boolean cut) {
+        Programs.output(List.of("ip", "-n", net.switchName(), "link", "set", "v-n" + host, cut ? "down" : "up"));
+    }
+
     /** Without the HAProxy. */
     void build(String configuration, List<Integer> hosts) throws InterruptedException {
         var etcd = new Etcd.Member(
@@ -103,6 +122,8 @@ final class AdoptionLab implements AutoCloseable {
         hosts.forEach(this::addHost);
         sshd.prepare(hosts.stream().map(this::host).toList());
         for (var host : hosts) {
+            var file = files.sshdConfiguration(host(host));
+            files.write(file, read(file) + sshdSettings);
             sshd.start(host(host));
         }
         namespaces.add(control, controlAddress);

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.installation.Programs;
 import io.matriarch.protocol.id.ClusterName;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -79,10 +82,32 @@ record Site(AdoptionLab lab, String name, int firstHost) {
         return lab.ask(host, home(host).resolve("sockets"), sql).strip();
     }
 
+    /** As the user app, through the first host. */
+    Connection connect(int port, String parameters) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:postgresql://%s:%d/postgres?%s".formatted(address(), port, parameters), "app", "app-secret");
+    }
+
+    /** What the PgBouncer of the first host has logged at its start, such as 1.24. */
+    String poolerVersion() {
+        return AdoptionLab.read(home(firstHost).resolve("pgbouncer/pgbouncer.log"))
+                .replaceAll("(?s).*PgBouncer (\\d+\\.\\d+).*", "$1");
+    }
+
     List<Integer> where(String condition) {
         return hosts().stream()
                 .filter(host -> sql(host, "select " + condition).equals("t"))
                 .toList();
+    }
+
+    /** Until each standby could take over. */
+    void awaitStandbys() throws InterruptedException {
+        lab.await(
+                "the standbys of " + name,
+                () -> lab.cluster(name).rows().stream()
+                                .filter(row -> row.state().equals("streaming"))
+                                .count()
+                        == 2);
     }
 
     List<Integer> primaries() {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** What every decision about a cluster is a function of. */
@@ -26,7 +27,11 @@ public record DecisionContext(ClusterState state, Observations seen, Instant now
     /** A preview by a view; {@code now} counts only for one without live inputs. */
     public static DecisionContext of(ClusterView view, Instant now) {
         return view.live()
-                .map(live -> preview(view.state(), RecordedObservations.restore(live.observed()), live.at()))
+                .map(live -> preview(
+                        view.state(),
+                        RecordedObservations.restore(
+                                live.observed(), live.clients().orElseGet(TreeMap::new)),
+                        live.at()))
                 .orElseGet(() -> preview(view.state(), Observations.none(now), now));
     }
 

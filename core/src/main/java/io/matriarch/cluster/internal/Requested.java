@@ -62,6 +62,7 @@ public enum Requested {
             case ClusterCommand.Backup _ -> BACKUP;
             case ClusterCommand.Restore _ -> RESTORE;
             case ClusterCommand.StartJob _ -> JOB;
+            case ClusterCommand.WithoutTermination wrapper -> of(wrapper.command());
             case ClusterCommand.Rotate _ -> ROTATE;
             case ClusterCommand.Site site ->
                 site.request() instanceof SiteRequest.Demote || site.request() instanceof SiteRequest.Check

@@ -74,6 +74,7 @@ class ClusterMessageSerializerTest {
                 new ClusterCommand.Resume(),
                 new ClusterCommand.UpgradeMajor(
                         new UpgradeRequest.Start(18, Optional.of(instance(2)), false, true, false)),
+                new ClusterCommand.WithoutTermination(new ClusterCommand.Switchover(Optional.empty())),
                 new ClusterCommand.Rotate(),
                 new ClusterCommand.Site(new SiteRequest.Rejoin(), true),
                 new ClusterCommand.StartJob(new SideJob.Check(), Optional.of(instance(2)), true),

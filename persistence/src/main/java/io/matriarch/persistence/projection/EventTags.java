@@ -77,6 +77,7 @@ import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.SystemRestored;
+import io.matriarch.protocol.event.TerminationDecided;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -144,7 +145,7 @@ public final class EventTags {
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _, PageDamageChanged _ ->
                 MEMBERSHIP;
             case JobStarted _, BranchOpened _, JobEnded _, ArchiveGapFound _, SystemRestored _ -> TASK;
-            case EtcdMoveAdvanced _, EtcdMoveEnded _ -> ADMINISTRATION;
+            case EtcdMoveAdvanced _, EtcdMoveEnded _, TerminationDecided _ -> ADMINISTRATION;
             case CatalogChangeOrdered _, CatalogChanged _, CatalogChangeAbandoned _, CatalogRepaired _ ->
                 ADMINISTRATION;
             case StandbySetChosen e -> MEMBERSHIP;

@@ -79,6 +79,7 @@ import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.SystemRestored;
+import io.matriarch.protocol.event.TerminationDecided;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -124,6 +125,7 @@ public final class EventManifests {
         name(CatalogRepaired.class, "catalog-repaired", 1);
         name(EtcdMoveAdvanced.class, "etcd-move-advanced", 1);
         name(EtcdMoveEnded.class, "etcd-move-ended", 1);
+        name(TerminationDecided.class, "termination-decided", 1);
         name(LeaderSuspected.class, "leader-suspected", 1);
         name(LeaderRecovered.class, "leader-recovered", 1);
         name(LeaderRestartOrdered.class, "leader-restart-ordered", 1);

@@ -5,6 +5,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.site.SiteReport;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.Optional;
  * @param awaitsFirstWrite on a primary, its epoch as long as no heartbeat write has been acknowledged in it
  * @param newerConfiguration added by the orchestrator, never by an agent: what it found on a host of this cluster when it connected
  * @param storage damaged WAL, rewinds and clones; absent if there are none
+ * @param clients only in the reports to an orchestrator, and absent from 0.3.0
  */
 public record AgentReport(
         long sequence,
@@ -51,7 +53,52 @@ public record AgentReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> awaitsFirstWrite,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<NewerConfiguration> newerConfiguration,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<StorageReport> storage,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteReport> site) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteReport> site,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ClientsReport> clients) {
+
+    /** Without a report on its clients. */
+    public AgentReport(
+            long sequence,
+            InstanceId instance,
+            Epoch accepted,
+            PostgresReport postgres,
+            Optional<Epoch> heldEpoch,
+            Duration authority,
+            Optional<Activity> activity,
+            List<Outcome> outcomes,
+            Optional<String> obstacle,
+            Optional<Epoch> pledged,
+            Optional<Ailment> ailment,
+            List<String> troubles,
+            Optional<Appeal> appeal,
+            Optional<ArchiveReport> archive,
+            Optional<HostProbe> probe,
+            Optional<Epoch> awaitsFirstWrite,
+            Optional<NewerConfiguration> newerConfiguration,
+            Optional<StorageReport> storage,
+            Optional<SiteReport> site) {
+        this(
+                sequence,
+                instance,
+                accepted,
+                postgres,
+                heldEpoch,
+                authority,
+                activity,
+                outcomes,
+                obstacle,
+                pledged,
+                ailment,
+                troubles,
+                appeal,
+                archive,
+                probe,
+                awaitsFirstWrite,
+                newerConfiguration,
+                storage,
+                site,
+                Optional.empty());
+    }
 
     /** Without a report on its storage. */
     public AgentReport(
@@ -180,15 +227,20 @@ public record AgentReport(
 
     /** The same report with another observation of the server. */
     public AgentReport with(PostgresReport server) {
-        return with(server, newerConfiguration);
+        return with(server, newerConfiguration, clients);
     }
 
     /** The same report with what the orchestrator has found. */
     public AgentReport with(NewerConfiguration found) {
-        return with(postgres, Optional.of(found));
+        return with(postgres, Optional.of(found), clients);
     }
 
-    private AgentReport with(PostgresReport server, Optional<NewerConfiguration> found) {
+    /** The same report with the server's clients. */
+    public AgentReport withClients(ClientsReport seen) {
+        return with(postgres, newerConfiguration, Optional.of(seen));
+    }
+
+    private AgentReport with(PostgresReport server, Optional<NewerConfiguration> found, Optional<ClientsReport> seen) {
         return new AgentReport(
                 sequence,
                 instance,
@@ -208,7 +260,8 @@ public record AgentReport(
                 awaitsFirstWrite,
                 found,
                 storage,
-                site);
+                site,
+                seen);
     }
 
     /** What a server suffers from that runs and answers. */
@@ -357,6 +410,7 @@ public record AgentReport(
                 && awaitsFirstWrite.equals(other.awaitsFirstWrite)
                 && newerConfiguration.equals(other.newerConfiguration)
                 && storage.equals(other.storage)
+                && clients.flatMap(ClientsReport::progress).equals(other.clients.flatMap(ClientsReport::progress))
                 && site.map(SiteReport::withoutFigures).equals(other.site.map(SiteReport::withoutFigures))
                 && postgres.saysTheSameAs(other.postgres);
     }

@@ -9,6 +9,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.catalog.CatalogOrder;
+import io.matriarch.protocol.internal.drain.DrainOrder;
 import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.internal.report.ReportDeltas;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -34,6 +35,7 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = ToAgent.FindDrift.class, name = "find-drift"),
     @JsonSubTypes.Type(value = ToAgent.ChangeCatalog.class, name = "change-catalog"),
     @JsonSubTypes.Type(value = ToAgent.ReadCatalog.class, name = "read-catalog"),
+    @JsonSubTypes.Type(value = ToAgent.Drain.class, name = "drain"),
     @JsonSubTypes.Type(value = ToAgent.Jobs.class, name = "jobs"),
     @JsonSubTypes.Type(value = ToAgent.Retire.class, name = "retire")
 })
@@ -145,6 +147,9 @@ public sealed interface ToAgent {
      * @param archivesFirst whether a primary is to archive its current WAL segment before
      */
     record ReadCatalog(long question, boolean archivesFirst) implements ToAgent {}
+
+    /** Sent only to an agent whose reports have {@link AgentReport#clients}. */
+    record Drain(DrainOrder order) implements ToAgent {}
 
     /** The checks, drills and branches from now on. Repeated while there are any. */
     record Jobs(JobOrders orders) implements ToAgent {}

@@ -6,10 +6,12 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.catalog.CatalogState;
 import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.drain.Termination;
 import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
@@ -52,6 +54,7 @@ import java.util.stream.Stream;
  * @param givenUp the WAL that members may discard; absent where there is none
  * @param catalog the open generation of its roles and databases
  * @param etcdMove the move to another etcd that is in progress
+ * @param terminations which operations may end transactions, and which may not
  */
 public record ClusterState(
         ClusterName name,
@@ -81,7 +84,8 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteSwitch> siteSwitch,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<GivenUp> givenUp,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogState> catalog,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<EtcdMove> etcdMove) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<EtcdMove> etcdMove,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Termination>> terminations) {
 
     /** One whose decisions have given up no WAL, and that has no generation of the catalog. */
     public ClusterState(
@@ -136,6 +140,7 @@ public record ClusterState(
                 handover,
                 majorUpgrade,
                 siteSwitch,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
@@ -518,5 +523,13 @@ public record ClusterState(
     /** Starts a copy with some parts replaced. */
     StateBuilder but() {
         return new StateBuilder(this);
+    }
+
+    /** When that operation was allowed, or else forbidden, to end its clients' sessions. */
+    public Optional<Instant> terminationDecided(OperationId operation, boolean allowed) {
+        return terminations.orElse(List.of()).stream()
+                .filter(entry -> entry.operation().equals(operation) && entry.allowed() == allowed)
+                .map(Termination::at)
+                .findFirst();
     }
 }

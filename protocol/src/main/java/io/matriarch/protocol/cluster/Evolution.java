@@ -78,6 +78,7 @@ import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.event.TerminationDecided;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -223,12 +224,14 @@ final class Evolution {
                 state.but()
                         .schedule(new Schedule(e.schedule(), e.what(), e.due()))
                         .build();
-            case ScheduleTriggered e -> state.but().unschedule(e.schedule()).build();
+            case TerminationDecided e -> TerminationEvolution.on(state, e);
+            case ScheduleTriggered e ->
+                TerminationEvolution.on(state, e).but().unschedule(e.schedule()).build();
             case ScheduleCancelled e -> state.but().unschedule(e.schedule()).build();
             case ScheduleSkipped e -> state.but().unschedule(e.schedule()).build();
             case InstanceReloadOrdered e -> state;
             case RolloutCompleted e -> endRollout(state, e.operation());
-            case RolloutAbandoned e -> endRollout(state, e.operation());
+            case RolloutAbandoned e -> endRollout(TerminationEvolution.on(state, e), e.operation());
             case PasswordRotationStarted e ->
                 state.but()
                         .rotation(Optional.of(PasswordRotation.begun(e.operation(), e.roles(), e.at())))

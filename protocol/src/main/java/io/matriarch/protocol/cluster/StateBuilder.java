@@ -8,6 +8,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.catalog.CatalogState;
 import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.drain.Termination;
 import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -43,6 +44,7 @@ final class StateBuilder {
     private Optional<MajorUpgrade> majorUpgrade;
     private Optional<SiteSwitch> siteSwitch;
     private Optional<EtcdMove> etcdMove;
+    private Optional<List<Termination>> terminations;
     private Optional<CatalogState> catalog;
     private Optional<UpstreamSpec> upstream;
     private Optional<Timeline> spentTimeline;
@@ -73,6 +75,7 @@ final class StateBuilder {
         majorUpgrade = from.majorUpgrade();
         siteSwitch = from.siteSwitch();
         etcdMove = from.etcdMove();
+        terminations = from.terminations();
         catalog = from.catalog();
         upstream = from.upstream();
         spentTimeline = from.spentTimeline();
@@ -227,6 +230,11 @@ final class StateBuilder {
         return this;
     }
 
+    StateBuilder terminations(List<Termination> next) {
+        terminations = Optional.of(next);
+        return this;
+    }
+
     StateBuilder etcdMove(Optional<EtcdMove> move) {
         etcdMove = move;
         return this;
@@ -325,6 +333,7 @@ final class StateBuilder {
                 siteSwitch,
                 givenUp,
                 catalog,
-                etcdMove);
+                etcdMove,
+                terminations);
     }
 }

@@ -43,6 +43,7 @@ public sealed interface ClusterCommand {
             case StartJob c -> c.work().word();
             case Rotate c -> "rotate";
             case Abort c -> "abort";
+            case WithoutTermination c -> c.command().word();
         };
     }
 
@@ -173,4 +174,13 @@ public sealed interface ClusterCommand {
 
     /** Change the direction between two sites. */
     record Site(SiteRequest request, boolean dryRun) implements ClusterCommand {}
+
+    /** The same as {@code command}, but its operation is aborted where it would end transactions that have outlasted the drain. */
+    record WithoutTermination(ClusterCommand command) implements ClusterCommand {
+
+        @Override
+        public boolean dryRun() {
+            return command.dryRun();
+        }
+    }
 }

@@ -33,6 +33,7 @@ public sealed interface ClusterEvent
                 CatalogChangeAbandoned,
                 EtcdMoveAdvanced,
                 EtcdMoveEnded,
+                TerminationDecided,
                 CatalogRepaired,
                 LeaderSuspected,
                 LeaderRecovered,

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * An inventory key that is stored as text under its own name ({@link ClusterSettings#value}). Its declaration here is all that a new key
@@ -60,6 +61,30 @@ public record NamedSetting<T>(
             "Whether standbys keep copies of users' replication slots, and a switchover waits for them.",
             "true or false",
             NamedSetting::flag);
+    public static final NamedSetting<Duration> SWITCHOVER_DRAIN = declare(
+            "pg_switchover_drain",
+            "5s",
+            "How long clients are held in each try for running transactions to end, before a planned switch or restart.",
+            "a duration from 100ms to 30s",
+            between(Duration.ofMillis(100), Duration.ofSeconds(30)));
+    public static final NamedSetting<Duration> SWITCHOVER_PREWARM = declare(
+            "pg_switchover_prewarm",
+            "30s",
+            "How long the successor may read the primary's hot blocks before a planned switch; `off` skips that.",
+            "off, or a duration of up to 2min",
+            text -> flag(text).equals(Optional.of(false))
+                    ? Optional.of(Duration.ZERO)
+                    : between(Duration.ZERO, Duration.ofMinutes(2)).apply(text));
+    public static final NamedSetting<List<String>> POOLER_IGNORED = declare(
+            "pgbouncer_ignore_param",
+            "",
+            "Startup parameters that PgBouncer ignores instead of refusing the login, besides `extra_float_digits`.",
+            "a list of parameter names, such as [ search_path, options ]",
+            text -> matching("[\\w., ]{0,1000}")
+                    .apply(text)
+                    .map(names -> Stream.of(names.split("[, ]+", -1))
+                            .filter(name -> !name.isEmpty())
+                            .toList()));
     public static final NamedSetting<CrossZoneSync> CROSS_ZONE_SYNC = declare(
             "pg_cross_zone_sync",
             "off",
@@ -324,6 +349,8 @@ public record NamedSetting<T>(
     /** Whether all members have the cluster's value, because each has to know what the others do. */
     public boolean isClusterWide() {
         return List.of(
+                        SWITCHOVER_DRAIN,
+                        SWITCHOVER_PREWARM,
                         CROSS_ZONE_SYNC,
                         PREFERRED_ZONE,
                         TLS,
@@ -372,6 +399,12 @@ public record NamedSetting<T>(
 
     private static Function<String, Optional<String>> matching(String pattern) {
         return text -> Optional.of(text).filter(_ -> text.matches(pattern));
+    }
+
+    /** A number without a unit means seconds, as in {@code pg_rto}. */
+    private static Function<String, Optional<Duration>> between(Duration least, Duration most) {
+        return text -> Units.duration(text.matches("\\d+") ? text + "s" : text)
+                .filter(time -> time.compareTo(least) >= 0 && time.compareTo(most) <= 0);
     }
 
     private static Optional<String> path(String text) {

@@ -80,6 +80,7 @@ import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.event.TerminationDecided;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -388,6 +389,7 @@ final class RandomEvents {
                                 d.at(),
                                 Optional.empty()),
                         d.at());
+            case 76 -> new TerminationDecided(d.operationId(), false, List.of(), d.at());
             case 75 -> new EtcdMoveEnded(d.operationId(), true, "moved", d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };

@@ -72,6 +72,7 @@ final class StandInAgent {
                 poll();
             }
             case ToAgent.ReadCatalog _, ToAgent.Jobs _ -> {}
+            case ToAgent.Drain _ -> {}
             case ToAgent.ChangeCatalog(var order, var _) -> {
                 server.carryOut(order);
                 poll();

@@ -149,6 +149,7 @@ final class Phrases {
                     ToAgent.Upgrade _,
                     ToAgent.FindDrift _,
                     ToAgent.ChangeCatalog _,
+                    ToAgent.Drain _,
                     ToAgent.ReadCatalog _,
                     ToAgent.Jobs _,
                     ToAgent.Consider _,
@@ -188,6 +189,7 @@ final class Phrases {
                     ClusterCommand.Maintain _,
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
+                    ClusterCommand.WithoutTermination _,
                     ClusterCommand.Site _,
                     ClusterCommand.StartJob _,
                     ClusterCommand.Resume _ -> command.word();

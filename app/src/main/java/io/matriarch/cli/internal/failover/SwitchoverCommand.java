@@ -5,6 +5,7 @@ import io.matriarch.cli.internal.client.Query;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.explain.DryRun;
 import io.matriarch.cli.internal.operation.MaintenanceOutput;
+import io.matriarch.cli.internal.operation.NoTerminate;
 import io.matriarch.cli.internal.operation.OperationCommand;
 import io.matriarch.cli.internal.operation.StartTime;
 import io.matriarch.cli.internal.shell.CliFailure;
@@ -58,6 +59,9 @@ public final class SwitchoverCommand extends OperationCommand {
     @Mixin
     private final StartTime start = new StartTime();
 
+    @Mixin
+    private final NoTerminate noTerminate = new NoTerminate();
+
     public SwitchoverCommand(Shell shell) {
         super(shell);
     }
@@ -91,13 +95,14 @@ public final class SwitchoverCommand extends OperationCommand {
         var name = Optional.ofNullable(candidate).map(InstanceId::value);
         if (start.text().isPresent()) {
             var request = new ScheduledSwitchoverRequest(start.text().get(), name, Optional.of(dryRun.isWanted()));
-            return server.post(Paths.cluster(cluster) + "/schedules/switchover", request, AnswerBody.class);
+            return server.post(
+                    noTerminate.on(Paths.cluster(cluster) + "/schedules/switchover"), request, AnswerBody.class);
         }
         var body = new SwitchoverRequest(name);
         var deadline = shell().deadline(FOR_SLOTS);
         for (var first = true; ; first = false) {
             try {
-                return server.post(Paths.cluster(cluster) + "/switchover", body, AnswerBody.class);
+                return server.post(noTerminate.on(Paths.cluster(cluster) + "/switchover"), body, AnswerBody.class);
             } catch (CliFailure refusal) {
                 if (!refusal.sentence().contains(SlotReport.NOT_READY) || shell().isPast(deadline)) {
                     throw refusal;

@@ -77,6 +77,7 @@ import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.SystemRestored;
+import io.matriarch.protocol.event.TerminationDecided;
 import io.matriarch.protocol.id.OperationId;
 import java.util.Optional;
 
@@ -108,7 +109,7 @@ public sealed interface OperationEnd {
             case SiteSwitchAdvanced _, SiteRoleChanged _ -> Optional.empty();
             case EtcdMoveEnded e ->
                 e.succeeded() ? done(operation, e.operation()) : failed(operation, e.operation(), e.summary());
-            case EtcdMoveAdvanced _ -> Optional.empty();
+            case EtcdMoveAdvanced _, TerminationDecided _ -> Optional.empty();
             case RolloutCompleted e -> done(operation, e.operation());
             case RolloutAbandoned e -> failed(operation, e.operation(), e.reason());
             case PasswordRotationCompleted e -> done(operation, e.operation());

@@ -3,6 +3,7 @@ package io.matriarch.cli.internal.rollout;
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.operation.MaintenanceOutput;
+import io.matriarch.cli.internal.operation.NoTerminate;
 import io.matriarch.cli.internal.operation.OperationCommand;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.Shell;
@@ -59,6 +60,9 @@ public final class RestartCommand extends OperationCommand {
     @Mixin
     private final MaintenanceOptions options = new MaintenanceOptions();
 
+    @Mixin
+    private final NoTerminate noTerminate = new NoTerminate();
+
     public RestartCommand(Shell shell) {
         super(shell);
     }
@@ -98,7 +102,8 @@ public final class RestartCommand extends OperationCommand {
             return server.post(Paths.cluster(cluster) + "/restart/abort", new NoBody(), AnswerBody.class);
         }
         if (instance != null && !hasOptions()) {
-            return server.post(Paths.instance(cluster, instance) + "/restart", new NoBody(), AnswerBody.class);
+            return server.post(
+                    noTerminate.on(Paths.instance(cluster, instance) + "/restart"), new NoBody(), AnswerBody.class);
         }
         var body = new RestartRequest(
                 Optional.ofNullable(instance).map(InstanceId::value),
@@ -106,7 +111,7 @@ public final class RestartCommand extends OperationCommand {
                 Optional.of(pending),
                 options.at(),
                 Optional.of(options.isDryRun()));
-        return server.post(Paths.cluster(cluster) + "/restart", body, AnswerBody.class);
+        return server.post(noTerminate.on(Paths.cluster(cluster) + "/restart"), body, AnswerBody.class);
     }
 
     private boolean hasOptions() {

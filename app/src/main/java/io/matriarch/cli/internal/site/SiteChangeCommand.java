@@ -75,6 +75,10 @@ abstract class SiteChangeCommand extends ChangeCommand {
 
     abstract Object request(boolean preview);
 
+    String path() {
+        return Paths.site(cluster()) + "/" + action;
+    }
+
     boolean mayPass(CliFailure refusal) {
         return refusal.isTemporary();
     }
@@ -164,7 +168,7 @@ abstract class SiteChangeCommand extends ChangeCommand {
 
     /** A dry run goes first, because its refusal is no event in the journal. */
     private AnswerBody send(ServerClient server) {
-        var path = Paths.site(cluster()) + "/" + action;
+        var path = path();
         var preview = server.post(path, request(true), AnswerBody.class);
         plan = prepare(server, preview);
         destroys = preview.destroys();

@@ -2,6 +2,7 @@ package io.matriarch.cli.internal.site;
 
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.operation.NoTerminate;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.CommandGroup;
 import io.matriarch.cli.internal.shell.Shell;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -93,8 +95,16 @@ public final class SiteCommand extends CommandGroup {
 
         private Optional<SiteBody> before = Optional.empty();
 
+        @Mixin
+        private final NoTerminate noTerminate = new NoTerminate();
+
         Switchover(Shell shell) {
             super(shell, "switchover", FOR_CHECKS);
+        }
+
+        @Override
+        String path() {
+            return noTerminate.on(super.path());
         }
 
         @Override
@@ -150,8 +160,16 @@ public final class SiteCommand extends CommandGroup {
         @Option(names = "--drop-slots", description = DROP_SLOTS)
         private boolean dropSlots;
 
+        @Mixin
+        private final NoTerminate noTerminate = new NoTerminate();
+
         Demote(Shell shell) {
             super(shell, "demote", FOR_CHECKS);
+        }
+
+        @Override
+        String path() {
+            return noTerminate.on(super.path());
         }
 
         @Override

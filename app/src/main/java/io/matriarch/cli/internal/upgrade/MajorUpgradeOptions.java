@@ -2,6 +2,7 @@ package io.matriarch.cli.internal.upgrade;
 
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.operation.NoTerminate;
 import io.matriarch.cli.internal.rollout.MaintenanceOptions;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.http.wire.AnswerBody;
@@ -70,7 +71,7 @@ final class MajorUpgradeOptions {
         return to != null;
     }
 
-    AnswerBody begin(ServerClient server, ClusterName cluster, MaintenanceOptions common) {
+    AnswerBody begin(ServerClient server, ClusterName cluster, MaintenanceOptions common, NoTerminate noTerminate) {
         if (common.at().isPresent()) {
             throw CliFailure.usage("a major upgrade cannot be scheduled with --at");
         }
@@ -86,7 +87,7 @@ final class MajorUpgradeOptions {
                     Optional.of(noFallback),
                     Optional.of(dryRun),
                     Optional.of(dropSlots));
-            return server.post(path, request, AnswerBody.class);
+            return server.post(noTerminate.on(path), request, AnswerBody.class);
         }
         if (hasDetails()) {
             throw CliFailure.usage(
@@ -97,6 +98,8 @@ final class MajorUpgradeOptions {
                     "--rollback discards all writes since the upgrade; confirm with --yes, or use `matriarch abort`, which loses no commit");
         }
         return server.post(
-                path + (confirm ? "/confirm" : "/rollback"), new DryRunRequest(Optional.of(dryRun)), AnswerBody.class);
+                noTerminate.on(path + (confirm ? "/confirm" : "/rollback")),
+                new DryRunRequest(Optional.of(dryRun)),
+                AnswerBody.class);
     }
 }

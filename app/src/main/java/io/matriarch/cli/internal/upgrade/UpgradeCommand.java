@@ -3,6 +3,7 @@ package io.matriarch.cli.internal.upgrade;
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.operation.MaintenanceOutput;
+import io.matriarch.cli.internal.operation.NoTerminate;
 import io.matriarch.cli.internal.operation.OperationCommand;
 import io.matriarch.cli.internal.rollout.MaintenanceOptions;
 import io.matriarch.cli.internal.rollout.RestartCommand;
@@ -47,6 +48,9 @@ public final class UpgradeCommand extends OperationCommand {
     @Mixin
     private final MajorUpgradeOptions major = new MajorUpgradeOptions();
 
+    @Mixin
+    private final NoTerminate noTerminate = new NoTerminate();
+
     public UpgradeCommand(Shell shell) {
         super(shell);
     }
@@ -81,9 +85,9 @@ public final class UpgradeCommand extends OperationCommand {
     @Override
     public AnswerBody begin(ServerClient server) {
         if (major.isGiven()) {
-            return major.begin(server, cluster, options);
+            return major.begin(server, cluster, options, noTerminate);
         }
         var body = new MinorUpgradeRequest(options.at(), Optional.of(options.isDryRun()));
-        return server.post(Paths.cluster(cluster) + "/minor-upgrade", body, AnswerBody.class);
+        return server.post(noTerminate.on(Paths.cluster(cluster) + "/minor-upgrade"), body, AnswerBody.class);
     }
 }

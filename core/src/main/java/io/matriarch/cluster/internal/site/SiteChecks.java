@@ -151,9 +151,13 @@ record SiteChecks(SiteView view) {
                 && view.pair().filter(SitePair::forwards).isPresent();
         notes.add(
                 holds
-                        ? "clients of the pooled primary service are held and then passed on to %s; direct sessions, sessions in session pooling and long transactions end"
+                        ? "clients of the pooled primary service are held and then passed on to %s; direct sessions and sessions in session pooling end"
                                 .formatted(view.peer())
                         : "clients of %s get errors, and have to connect to %s".formatted(state.name(), view.peer()));
+        view.peerServers()
+                .flatMap(server -> server.warnings().orElse(List.of()).stream())
+                .distinct()
+                .forEach(warning -> notes.add("warning: " + warning));
         notes.add("unlogged tables are empty afterwards, and ALTER SYSTEM settings stay behind");
         around.backups()
                 .ifPresent(_ -> notes.add("the backups of %s stay in its repository, and it takes none as a standby"

@@ -6,6 +6,7 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Exit;
 import io.matriarch.cluster.internal.Operation.Progress;
+import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.site.SiteRequest;
@@ -32,7 +33,7 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
 
     private static Duration limit(SiteSwitch running, DecisionContext context) {
         return switch (running.phase()) {
-            case CHECKPOINT -> CHECKPOINT;
+            case CHECKPOINT -> CHECKPOINT.plus(drain(running, context).longest());
             case STOPPING -> context.timings().demotion();
             case DEMOTED -> Collections.min(List.of(context.state().settings().rto(), OTHER_SITE));
             case WITHDRAWING, FOLLOWING, REJOINING, CATCHING_UP, PROMOTING -> OTHER_SITE;
@@ -90,8 +91,15 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
             case DEMOTED -> running.coordinated() ? "the token is withdrawn" : Progress.OVERDUE;
             case WITHDRAWING, FOLLOWING, REJOINING, CATCHING_UP, PROMOTING -> Progress.OVERDUE;
         };
-        return new Progress(
+        var usual = new Progress(
                 Progress.word(running.phase()), running.since(), waitsFor, deadline(running, context), atDeadline);
+        return running.phase() == SiteSwitch.Phase.CHECKPOINT
+                ? drain(running, context).shownIn(usual)
+                : usual;
+    }
+
+    private static Drain drain(SiteSwitch running, DecisionContext context) {
+        return new Drain(context, running.operation(), new SiteView(context).leader());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.matriarch.cluster.internal.site;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -106,7 +107,10 @@ public final class SiteProgress {
     private List<ClusterEvent> next(SiteSwitch running) {
         var isLate = !context.now().isBefore(SiteOperation.deadline(running, context));
         return switch (running.phase()) {
-            case CHECKPOINT -> afterCheckpoint(running, isLate).stream().toList();
+            case CHECKPOINT ->
+                afterCheckpoint(running, isLate)
+                        .map(next -> afterDrain(running, next))
+                        .orElse(List.of());
             case STOPPING -> afterStop(running, isLate);
             case DEMOTED, WITHDRAWING -> afterToken(running, isLate).stream().toList();
             case FOLLOWING ->
@@ -137,8 +141,8 @@ public final class SiteProgress {
 
     private Optional<ClusterEvent> afterCheckpoint(SiteSwitch running, boolean isLate) {
         if (isLate || state.suspicion().isPresent() || !state.epoch().equals(running.epoch())) {
-            return Optional.of(
-                    steps.aborted(running, isLate ? "the checkpoint timed out" : "the primary has failed or changed"));
+            return Optional.of(steps.aborted(
+                    running, isLate ? "the checkpoint or the drain timed out" : "the primary has failed or changed"));
         }
         return view.report(view.leader())
                 .filter(_ -> view.isSteady())
@@ -151,8 +155,19 @@ public final class SiteProgress {
                         .orElseGet(() -> steps.advance(
                                 running, Phase.STOPPING, "holding clients and stopping " + view.leader())))
                 // The checkpoint's own WAL is replayed before clients wait.
-                .filter(next -> next instanceof SiteSwitchEnded
-                        || new SiteChecks(view).ofLink().isEmpty());
+                .filter(next -> next instanceof SiteSwitchEnded || isReadyToStop());
+    }
+
+    /** Whether this site is healthy, and the other one has little WAL left to replay. */
+    public boolean isReadyToStop() {
+        return view.isSteady() && new SiteChecks(view).ofLink().isEmpty();
+    }
+
+    private List<ClusterEvent> afterDrain(SiteSwitch running, ClusterEvent next) {
+        return next instanceof SiteSwitchEnded
+                ? List.of(next)
+                : new Drain(context, running.operation(), view.leader())
+                        .then(List.of(next), why -> List.of(steps.aborted(running, why)));
     }
 
     private List<ClusterEvent> afterStop(SiteSwitch running, boolean isLate) {

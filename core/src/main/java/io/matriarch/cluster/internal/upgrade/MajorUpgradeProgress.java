@@ -5,6 +5,7 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.cluster.internal.common.MemberNames;
+import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
@@ -165,10 +166,25 @@ public final class MajorUpgradeProgress {
         if (!obstacles.isEmpty()) {
             return isDue() ? refuse(String.join("; ", obstacles)) : List.of();
         }
-        return List.of(move(UpgradePhase.STOPPING)
-                .inNextEpoch(seen)
-                .hold(List.of(plan.primary()))
-                .at(now, "pausing the pooler and shutting down " + plan.primary()));
+        return new Drain(context(), upgrade.operation(), plan.primary())
+                .then(
+                        List.of(move(UpgradePhase.STOPPING)
+                                .inNextEpoch(seen)
+                                .hold(List.of(plan.primary()))
+                                .at(now, "pausing the pooler and shutting down " + plan.primary())),
+                        this::refuse);
+    }
+
+    /** The drain of that instance, once the upgrade waits for nothing else to go offline. */
+    public static Optional<Drain> drain(DecisionContext context, InstanceId id) {
+        return context.state()
+                .majorUpgrade()
+                .filter(upgrade -> upgrade.phase() == UpgradePhase.REHEARSING
+                        && !upgrade.plan().dryRun()
+                        && upgrade.result(id, UpgradeStep.REHEARSE).isPresent()
+                        && MajorUpgradeDecider.obstacles(context.state(), context.seen(), context.now())
+                                .isEmpty())
+                .map(upgrade -> new Drain(context, upgrade.operation(), id));
     }
 
     private List<ClusterEvent> refuse(String why) {

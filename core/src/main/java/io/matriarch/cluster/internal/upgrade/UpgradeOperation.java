@@ -10,6 +10,7 @@ import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.cluster.internal.common.MemberNames;
+import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -89,7 +90,11 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
             case CHECKING -> ending(orders("the checks"), MajorUpgradeProgress.CHECK_TIMEOUT, "it is refused");
             case REHEARSING ->
                 upgrade.orders().isEmpty()
-                        ? ending("a healthy and idle cluster", MajorUpgradeProgress.READY_TIMEOUT, "it is refused")
+                        ? new Drain(context, id(), leader)
+                                .shownIn(ending(
+                                        "a healthy and idle cluster",
+                                        MajorUpgradeProgress.READY_TIMEOUT,
+                                        "it is refused, unless it drains its clients"))
                         : lasting(orders("the rehearsal"), EXPECTED_ONLINE);
             case STOPPING ->
                 ending(leader + " to shut down", context.timings().demotion().multipliedBy(2), "it is aborted");

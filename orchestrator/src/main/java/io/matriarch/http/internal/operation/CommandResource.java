@@ -50,6 +50,7 @@ public final class CommandResource {
         return List.of(
                 ofOperators("/v1/clusters/{name}/switchover", carryOut(CommandResource::switchover))
                         .as(Contract.command("Switch the primary role to a replica. Requires a healthy primary.")
+                                .taking(Parameters.NO_TERMINATE)
                                 .reading(SwitchoverRequest.class, "{\"candidate\":\"pg-test-2\"}")),
                 ofOperators("/v1/clusters/{name}/failover", carryOut(CommandResource::failover))
                         .as(Contract.command("Promote a replica when the primary is unavailable.")
@@ -69,7 +70,8 @@ public final class CommandResource {
                 ofOperators(
                                 "/v1/clusters/{name}/instances/{id}/restart",
                                 carryOut(call -> bare(call, new ClusterCommand.Restart(call.instance()))))
-                        .as(Contract.command("Restart PostgreSQL on an instance, keeping its role.")),
+                        .as(Contract.command("Restart PostgreSQL on an instance, keeping its role.")
+                                .taking(Parameters.NO_TERMINATE)),
                 ofOperators(
                                 "/v1/clusters/{name}/instances/{id}/reinit",
                                 carryOut(call -> bare(call, new ClusterCommand.Reinit(call.instance()))))
@@ -95,12 +97,17 @@ public final class CommandResource {
     public Route.Handler carryOut(Function<Call, ClusterCommand> reading, List<String> warnings) {
         return call -> {
             var cluster = call.cluster();
-            var command = reading.apply(call);
+            var command = withOptions(call, reading.apply(call));
             var by = call.attribution();
             return precondition(call, cluster)
                     .thenCompose(holds -> gateway.execute(cluster, command, by))
                     .thenApply(answer -> answer(cluster, warned(answer, warnings), by));
         };
+    }
+
+    /** Applies {@link Parameters#NO_TERMINATE}, which {@link Call#allowing} refuses on routes that do not take it. */
+    public static ClusterCommand withOptions(Call call, ClusterCommand command) {
+        return call.flag(Parameters.NO_TERMINATE) ? new ClusterCommand.WithoutTermination(command) : command;
     }
 
     private static CommandAnswer warned(CommandAnswer answer, List<String> warnings) {

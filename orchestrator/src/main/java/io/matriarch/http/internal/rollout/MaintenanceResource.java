@@ -11,6 +11,7 @@ import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Journal;
 import io.matriarch.http.internal.route.Parameter;
+import io.matriarch.http.internal.route.Parameters;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Reply;
 import io.matriarch.http.internal.route.Route;
@@ -54,6 +55,7 @@ public final class MaintenanceResource {
         var changes = Stream.of(
                 Route.post(CLUSTER + "/restart", commands.carryOut(this::restart))
                         .as(Contract.command("Restart one instance or all in turn, now or at a given time.")
+                                .taking(Parameters.NO_TERMINATE)
                                 .reading(RestartRequest.class, "{\"rolling\":true,\"pending\":true}")),
                 Route.post(
                                 CLUSTER + "/restart/abort",
@@ -63,9 +65,11 @@ public final class MaintenanceResource {
                 Route.post(CLUSTER + "/minor-upgrade", commands.carryOut(this::upgrade))
                         .as(Contract.command(
                                         "Restart in turn the instances that run an older version than is installed.")
+                                .taking(Parameters.NO_TERMINATE)
                                 .reading(MinorUpgradeRequest.class, "{}")),
                 Route.post(CLUSTER + "/schedules/switchover", commands.carryOut(this::switchover))
                         .as(Contract.command("Schedule a switchover.")
+                                .taking(Parameters.NO_TERMINATE)
                                 .reading(
                                         ScheduledSwitchoverRequest.class,
                                         "{\"at\":\"2027-01-31T02:00Z\",\"candidate\":\"pg-test-2\"}")),

@@ -33,6 +33,8 @@ public final class Parameters {
             .byDefault(1);
     public static final Parameter DELETE_DATA = Parameter.query(
             "deleteData", boolean.class, "Also delete the data directories. Without it, data is never deleted.");
+    public static final Parameter NO_TERMINATE = Parameter.query(
+            "noTerminate", boolean.class, "Abort the operation instead of ending transactions that outlast the drain.");
     public static final Parameter SINCE = Parameter.query("since", String.class, "Start of the period. " + MOMENT);
     public static final Parameter UNTIL = Parameter.query("until", String.class, "End of the period. " + MOMENT);
     public static final Parameter CANDIDATE =
@@ -46,8 +48,18 @@ public final class Parameters {
             .atMost(Attribution.LONGEST_REASON);
 
     /** The document describes these once, and refers to them. */
-    public static final List<Parameter> SHARED =
-            List.of(CLUSTER, INSTANCE, IF_MATCH, IDEMPOTENCY_KEY, FROM, DELETE_DATA, SINCE, UNTIL, CANDIDATE, REASON);
+    public static final List<Parameter> SHARED = List.of(
+            CLUSTER,
+            INSTANCE,
+            IF_MATCH,
+            IDEMPOTENCY_KEY,
+            FROM,
+            DELETE_DATA,
+            SINCE,
+            UNTIL,
+            CANDIDATE,
+            REASON,
+            NO_TERMINATE);
 
     private Parameters() {}
 }

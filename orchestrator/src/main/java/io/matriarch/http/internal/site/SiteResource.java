@@ -12,6 +12,7 @@ import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.Parameters;
 import io.matriarch.http.internal.route.Permissions;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Route;
@@ -56,11 +57,13 @@ public final class SiteResource {
                                 .returning(SiteBody.class, "The status.")),
                 Route.post(SITE + "/switchover", this::switchover)
                         .as(Contract.command("Make this standby cluster writable, and its upstream the standby.")
+                                .taking(Parameters.NO_TERMINATE)
                                 .noting(
                                         "The caller needs access to both. The answer has the events and the sequence number of the upstream; the operation ends with `site-switch-ended` in both journals.")
                                 .reading(SiteRequests.Planned.class, "{}")),
                 Route.post(SITE + "/demote", affected.withOtherSite(commands.carryOut(SiteResource::demote)))
                         .as(Contract.command("Stop writes at this site and issue a token.")
+                                .taking(Parameters.NO_TERMINATE)
                                 .noting("The status of the site has the token once it is issued.")
                                 .reading(SiteRequests.Planned.class, "{}")),
                 Route.post(SITE + "/promote", affected.withOtherSite(commands.carryOut(SiteResource::promote)))
@@ -113,7 +116,8 @@ public final class SiteResource {
         var dropSlots = body.dropSlots().orElse(false);
         var dryRun = body.dryRun().orElse(false);
         var check = new ClusterCommand.Site(new SiteRequest.Check(dropSlots), dryRun);
-        var demote = new ClusterCommand.Site(new SiteRequest.Demote(true, dropSlots), dryRun);
+        var demote = CommandResource.withOptions(
+                call, new ClusterCommand.Site(new SiteRequest.Demote(true, dropSlots), dryRun));
         var by = call.attribution();
         return view(call)
                 .thenCompose(view -> peerOf(view.state(), call.caller()))

@@ -8,6 +8,7 @@ import io.matriarch.http.internal.operation.CommandResource;
 import io.matriarch.http.internal.route.Bodies;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
+import io.matriarch.http.internal.route.Parameters;
 import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.DryRunRequest;
 import io.matriarch.http.wire.MajorUpgradeRequest;
@@ -35,6 +36,7 @@ public final class MajorUpgradeResource {
         return List.of(
                 Route.post(PATH, affected.withStandbys(call -> upgrade(call, gateway, commands)))
                         .as(Contract.command("Upgrade to another major version of PostgreSQL, or only rehearse that.")
+                                .taking(Parameters.NO_TERMINATE)
                                 .reading(MajorUpgradeRequest.class, "{\"to\":18,\"dryRun\":true}")),
                 Route.post(PATH + "/confirm", commands.carryOut(call -> decision(call, new UpgradeRequest.Confirm())))
                         .as(Contract.command(

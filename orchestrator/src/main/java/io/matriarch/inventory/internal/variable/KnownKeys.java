@@ -27,7 +27,6 @@ public final class KnownKeys {
             pg_service_provider
             pg_localhost
             pgbouncer_log_dir
-            pgbouncer_ignore_param
             pg_dbsu pg_dbsu_uid pg_dbsu_sudo pg_dbsu_home
             pg_dbsu_ssh_exchange
             pg_etcd_password pg_bin_dir pg_log_dir pg_packages

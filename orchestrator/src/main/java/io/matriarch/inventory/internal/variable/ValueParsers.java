@@ -96,6 +96,14 @@ public final class ValueParsers {
     }
 
     private static Optional<String> named(TypedReader reader, NamedSetting<?> setting, Value value) {
+        if (setting.equals(NamedSetting.POOLER_IGNORED) && !(value.node() instanceof YamlNode.Scalar)) {
+            var names = reader.list(value, setting.rule()).stream()
+                    .flatMap(name -> reader.text(name, setting.rule()).stream())
+                    .collect(Collectors.joining(", "));
+            return setting.parser().apply(names).isPresent()
+                    ? Optional.of(names)
+                    : reader.refuse(value, setting.rule());
+        }
         if (value.node() instanceof YamlNode.Scalar scalar
                 && setting.parser().apply(scalar.text()).isPresent()) {
             if (setting.equals(NamedSetting.SITE_HOSTS)) {

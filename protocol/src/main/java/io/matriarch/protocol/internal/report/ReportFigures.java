@@ -39,7 +39,8 @@ record ReportFigures(LongUnaryOperator replace) {
                 report.awaitsFirstWrite(),
                 report.newerConfiguration(),
                 report.storage(),
-                report.site().map(this::site));
+                report.site().map(this::site),
+                report.clients());
     }
 
     private PostgresReport server(PostgresReport server) {
@@ -131,7 +132,8 @@ record ReportFigures(LongUnaryOperator replace) {
                 peer.mismatches(),
                 peer.slots(),
                 lsn(peer.position()),
-                peer.behind().map(this::duration));
+                peer.behind().map(this::duration),
+                peer.warnings());
     }
 
     private Lsn lsn(Lsn lsn) {

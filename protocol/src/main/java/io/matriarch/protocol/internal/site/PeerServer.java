@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param slots the names of its valid replication slots
  * @param position what it has flushed as a primary, or replayed as a standby
  * @param behind the age of the last commit that a standby has replayed
+ * @param warnings the differences that do not prevent a switch; absent if there are none
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record PeerServer(
@@ -31,11 +32,40 @@ public record PeerServer(
         List<String> mismatches,
         List<String> slots,
         Lsn position,
-        Optional<Duration> behind) {
+        Optional<Duration> behind,
+        Optional<List<String>> warnings) {
 
     public PeerServer {
         mismatches = List.copyOf(mismatches);
         slots = List.copyOf(slots);
+    }
+
+    /** Without warnings. */
+    public PeerServer(
+            NodeAddress address,
+            SystemIdentifier system,
+            boolean primary,
+            Timeline timeline,
+            Optional<SiteRecord> record,
+            Optional<Integer> poolerPort,
+            Optional<NodeAddress> virtualIp,
+            List<String> mismatches,
+            List<String> slots,
+            Lsn position,
+            Optional<Duration> behind) {
+        this(
+                address,
+                system,
+                primary,
+                timeline,
+                record,
+                poolerPort,
+                virtualIp,
+                mismatches,
+                slots,
+                position,
+                behind,
+                Optional.empty());
     }
 
     PeerServer withoutFigures() {
@@ -50,6 +80,7 @@ public record PeerServer(
                 mismatches,
                 slots,
                 Lsn.ZERO,
-                Optional.empty());
+                Optional.empty(),
+                warnings);
     }
 }

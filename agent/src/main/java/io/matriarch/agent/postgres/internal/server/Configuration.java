@@ -55,7 +55,8 @@ public record Configuration(
         Optional<Duration> delay,
         Optional<Certificate.Pair> certificate,
         Optional<String> restoreCommand,
-        Optional<SortedMap<String, String>> inherited) {
+        Optional<SortedMap<String, String>> inherited,
+        boolean poolerRenamesStatements) {
 
     /** Of a cluster that Matriarch has built. */
     Configuration(
@@ -78,7 +79,8 @@ public record Configuration(
                 delay,
                 certificate,
                 restoreCommand,
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     /** One that fetches nothing from an archive. */
@@ -387,7 +389,10 @@ public record Configuration(
     private Map<String, String> decided() {
         var values = new TreeMap<String, String>();
         values.putAll(tls().mark());
-        SiteAdvert.of(settings).ifPresent(advert -> values.put(SiteAdvert.PARAMETER, advert.text()));
+        SiteAdvert.of(settings)
+                .ifPresent(advert -> values.put(
+                        SiteAdvert.PARAMETER,
+                        advert.withTraits(settings, poolerRenamesStatements).text()));
         values.put("cluster_name", settings.instance().value());
         values.put(
                 "listen_addresses",

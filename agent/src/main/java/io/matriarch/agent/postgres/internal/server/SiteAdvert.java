@@ -7,6 +7,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.VirtualAddressSpec;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
  *
  * @param peer the cluster that it takes for the other site
  * @param clients a digest of what its pooler serves; absent if it forwards no clients
+ * @param traits absent from 0.3.0
  */
 public record SiteAdvert(
         ClusterName peer,
@@ -28,12 +30,29 @@ public record SiteAdvert(
         Optional<NodeAddress> virtualIp,
         Optional<String> clients,
         boolean promotable,
-        boolean delayed) {
+        boolean delayed,
+        Optional<Traits> traits) {
+
+    /**
+     * What should be equal at both sites.
+     *
+     * @param renamesStatements whether its PgBouncer gives prepared statements names of its own
+     * @param poolModes a digest of the modes of all pools
+     * @param monitor a digest of the monitoring role's password, or {@code -}
+     */
+    public record Traits(boolean renamesStatements, String poolModes, String monitor) {
+
+        /** Whether both sites have a password for the monitoring role, and not the same. */
+        public boolean hasOtherMonitorPassword(Traits other) {
+            return !monitor.equals(ABSENT) && !other.monitor.equals(ABSENT) && !monitor.equals(other.monitor);
+        }
+    }
 
     public static final String PARAMETER = "matriarch.site";
 
     private static final String ABSENT = "-";
     private static final int FIELDS = 7;
+    private static final int FIELDS_WITH_TRAITS = 10;
 
     /** Any user can read the parameter, so the digest is too short to confirm a guessed password. */
     private static final int DIGEST_DIGITS = 4;
@@ -53,7 +72,30 @@ public record SiteAdvert(
                                 .filter(self ->
                                         self.mayLead() && !self.patroni().nofailover())
                                 .isPresent(),
-                        MemberSettings.delay(settings).isPresent()));
+                        MemberSettings.delay(settings).isPresent(),
+                        Optional.empty()));
+    }
+
+    SiteAdvert withTraits(ServerSettings settings, boolean renamesStatements) {
+        var modes = settings.cluster().around().pooler().stream()
+                .flatMap(pooler -> Stream.of(
+                                Stream.of(pooler.mode().name()),
+                                pooler.databases().stream()
+                                        .map(database -> database.name() + "="
+                                                + database.mode().orElse(pooler.mode())),
+                                pooler.users().stream().map(user -> user.name() + ":" + word(user.mode())))
+                        .flatMap(Stream::sorted));
+        var monitor = Optional.ofNullable(settings.rolePasswords().get(MetricsSpec.ROLE.name()))
+                .map(password -> digest(Stream.of(password.value()), settings));
+        return new SiteAdvert(
+                peer,
+                record,
+                poolerPort,
+                virtualIp,
+                clients,
+                promotable,
+                delayed,
+                Optional.of(new Traits(renamesStatements, digest(modes, settings), word(monitor))));
     }
 
     private static String digest(PoolerSpec pooler, ServerSettings settings) {
@@ -67,9 +109,12 @@ public record SiteAdvert(
                         + Optional.ofNullable(settings.rolePasswords().get(name))
                                 .map(Secret::value)
                                 .orElse(""));
-        var text = Stream.concat(databases, users)
-                .collect(Collectors.joining(
-                        "\0", "", settings.replicationPassword().value()));
+        return digest(Stream.concat(databases, users), settings);
+    }
+
+    private static String digest(Stream<String> parts, ServerSettings settings) {
+        var text = parts.collect(
+                Collectors.joining("\0", "", settings.replicationPassword().value()));
         return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8))
                 .toString()
                 .substring(0, DIGEST_DIGITS);
@@ -77,14 +122,16 @@ public record SiteAdvert(
 
     String text() {
         return String.join(
-                " ",
-                peer.value(),
-                record.text(),
-                word(poolerPort),
-                word(virtualIp),
-                word(clients),
-                Boolean.toString(promotable),
-                Boolean.toString(delayed));
+                        " ",
+                        peer.value(),
+                        record.text(),
+                        word(poolerPort),
+                        word(virtualIp),
+                        word(clients),
+                        Boolean.toString(promotable),
+                        Boolean.toString(delayed))
+                + traits.map(more -> " %s %s %s".formatted(more.renamesStatements(), more.poolModes(), more.monitor()))
+                        .orElse("");
     }
 
     private static String word(Optional<?> value) {
@@ -105,7 +152,11 @@ public record SiteAdvert(
                                     value(fields[3]).map(NodeAddress::new),
                                     value(fields[4]),
                                     Boolean.parseBoolean(fields[5]),
-                                    Boolean.parseBoolean(fields[6])));
+                                    Boolean.parseBoolean(fields[6]),
+                                    fields.length < FIELDS_WITH_TRAITS
+                                            ? Optional.empty()
+                                            : Optional.of(new Traits(
+                                                    Boolean.parseBoolean(fields[7]), fields[8], fields[9]))));
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One server of either site. The query needs no privilege.
@@ -86,12 +87,17 @@ public record SiteQuery(
                 && position.isAtLeast(other.redo);
     }
 
-    /** @param ownLimits empty until the local server has answered */
+    /** @param local the local server, once it has answered */
     public PeerServer asPeer(
-            NodeAddress address, ServerSettings own, Map<String, String> ownLimits, List<Integer> closedPorts) {
+            NodeAddress address, ServerSettings own, @Nullable SiteQuery local, List<Integer> closedPorts) {
         var paired = advert.filter(theirs -> theirs.peer().equals(own.instance().cluster()));
         var mismatches = new ArrayList<String>();
+        var warnings = new ArrayList<String>();
+        Map<String, String> ownLimits = local == null ? new TreeMap<>() : local.limits;
         paired.filter(SiteAdvert::promotable).ifPresent(theirs -> {
+            Optional.ofNullable(local)
+                    .flatMap(SiteQuery::advert)
+                    .ifPresent(ours -> compareTraits(ours, theirs, mismatches, warnings));
             ownLimits.forEach((name, value) -> {
                 if (!value.equals(limits.get(name))) {
                     mismatches.add("%s is %s here and %s at the other site, and must be equal"
@@ -121,6 +127,31 @@ public record SiteQuery(
                 mismatches,
                 slots,
                 position,
-                behind);
+                behind,
+                Optional.of(List.copyOf(warnings)).filter(some -> !some.isEmpty()));
+    }
+
+    static void compareTraits(SiteAdvert ours, SiteAdvert theirs, List<String> mismatches, List<String> warnings) {
+        var forwards = ours.clients().isPresent() && ours.poolerPort().isPresent();
+        if (ours.traits().isEmpty() || theirs.traits().isEmpty()) {
+            if (forwards) {
+                warnings.add(
+                        "one site runs an earlier release of Matriarch: the poolers are not compared, and its clients time out if they fill a pool");
+            }
+            return;
+        }
+        var here = ours.traits().get();
+        var there = theirs.traits().get();
+        if (forwards && here.renamesStatements() != there.renamesStatements()) {
+            mismatches.add(
+                    "PgBouncer is older than 1.21 at one site only, so a forwarded client could run another's prepared statement; upgrade it and restart it and the agents, or declare pg_site_forward: false");
+        }
+        if (forwards && !here.poolModes().equals(there.poolModes())) {
+            warnings.add("the pool modes of the two sites differ, so forwarded clients get the limits of both");
+        }
+        if (here.hasOtherMonitorPassword(there)) {
+            warnings.add(
+                    "the two sites have different passwords for dbuser_monitor, so the standby site's exporter and pgbouncer_auth_query cannot log in; declare the same pg_monitor_password at both");
+        }
     }
 }

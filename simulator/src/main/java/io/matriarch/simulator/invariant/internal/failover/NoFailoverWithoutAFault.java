@@ -143,6 +143,7 @@ public final class NoFailoverWithoutAFault implements Checker {
                     ClusterCommand.Maintain _,
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
+                    ClusterCommand.WithoutTermination _,
                     ClusterCommand.Site _,
                     ClusterCommand.StartJob _,
                     ClusterCommand.Resume _,

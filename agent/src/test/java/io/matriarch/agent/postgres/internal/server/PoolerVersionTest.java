@@ -1,4 +1,4 @@
-package io.matriarch.agent.sidecar;
+package io.matriarch.agent.postgres.internal.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

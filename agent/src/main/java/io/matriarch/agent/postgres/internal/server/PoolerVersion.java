@@ -1,4 +1,4 @@
-package io.matriarch.agent.sidecar;
+package io.matriarch.agent.postgres.internal.server;
 
 import io.matriarch.agent.postgres.Commands;
 import io.matriarch.protocol.agent.AgentReport;
@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** What the installed PgBouncer can do. */
-record PoolerVersion(int major, int minor) {
+public record PoolerVersion(int major, int minor) {
 
     private static final Pattern VERSION = Pattern.compile("PgBouncer (\\d{1,3})\\.(\\d{1,3})");
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** Empty if none is installed. */
-    static Optional<PoolerVersion> installed(Commands commands) {
-        return SidecarProcess.find("pgbouncer")
+    public static Optional<PoolerVersion> installed(Commands commands) {
+        return ProgramPath.find("pgbouncer")
                 .map(program -> commands.run(List.of(program.toString(), "--version"), TIMEOUT))
                 .flatMap(ran -> ran instanceof Commands.Ran.Exited exited ? parse(exited.output()) : Optional.empty());
     }
@@ -28,16 +28,16 @@ record PoolerVersion(int major, int minor) {
     }
 
     /** Whether it has {@code max_prepared_statements}. */
-    boolean tracksPreparedStatements() {
+    public boolean tracksPreparedStatements() {
         return major > 1 || minor >= 21;
     }
 
     /** Whether it has {@code SHOW STATE}. */
-    boolean showsState() {
+    public boolean showsState() {
         return major > 1 || minor >= 19;
     }
 
-    Optional<String> advice() {
+    public Optional<String> advice() {
         return Optional.of((AgentReport.ADVICE
                                 + "PgBouncer %d.%d cannot pool prepared statements, so JDBC clients fail with \"prepared statement already exists\":"
                                 + " install PgBouncer 1.21 or newer, or add prepareThreshold=0 to their URL, or declare pgbouncer_poolmode: session")

@@ -1,0 +1,116 @@
+package io.matriarch.agent.postgres.internal.drain;
+
+import io.matriarch.protocol.internal.drain.ClientsReport;
+import io.matriarch.protocol.internal.drain.ClientsReport.Phase;
+import io.matriarch.protocol.internal.drain.DrainOrder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/**
+ * When clients are held, and when the drain is over. It does no I/O, and times count from the start of the drain.
+ *
+ * <p>Each try stalls all pooled clients. So they get as much time between two tries as a try may take, and no try begins while a transaction
+ * has already run for longer than that.
+ */
+final class DrainTries {
+
+    private static final int TRIES = 3;
+
+    /**
+     * The clients at one moment.
+     *
+     * @param open empty if the server has not answered
+     * @param pooled the transactions of the poolers; empty unless all of them are paused
+     */
+    record Sample(Optional<List<OpenTransaction>> open, OptionalInt pooled) {}
+
+    private final Duration limit;
+    private final boolean mayTerminate;
+    private Phase phase = Phase.DRAINING;
+    private boolean holds;
+    private int tries;
+
+    /** When the present try began, or the next one may. */
+    private Duration tryAt = Duration.ZERO;
+
+    private List<String> awaited = List.of();
+
+    DrainTries(Duration limit, boolean mayTerminate) {
+        this.limit = limit;
+        this.mayTerminate = mayTerminate;
+    }
+
+    Phase phase() {
+        return phase;
+    }
+
+    boolean holds() {
+        return holds;
+    }
+
+    List<String> awaited() {
+        return awaited;
+    }
+
+    /** @param now from before the sample was taken */
+    void advance(Sample sample, Duration now) {
+        var isLate = now.compareTo(DrainOrder.LONGEST_WAIT) >= 0;
+        if (holds) {
+            duringTry(sample, now, isLate);
+            return;
+        }
+        var old = asOldAs(sample, limit);
+        awaited = names(old);
+        if (isLate && !mayTerminate && !old.isEmpty()) {
+            phase = Phase.OVERDUE;
+        } else if (isLate || (old.isEmpty() && now.compareTo(tryAt) >= 0)) {
+            holds = true;
+            tries++;
+            tryAt = now;
+        }
+    }
+
+    /** Direct clients cannot be held, so the transactions that they begin during a try are not waited for. */
+    private void duringTry(Sample sample, Duration now, boolean isLate) {
+        var held = now.minus(tryAt);
+        var running = asOldAs(sample, held);
+        var old = asOldAs(sample, held.plus(limit));
+        var onlyOldAreLeft = sample.open().isPresent()
+                && running.equals(old)
+                && sample.pooled().orElse(Integer.MAX_VALUE)
+                        <= old.stream().filter(OpenTransaction::local).count();
+        if (onlyOldAreLeft && old.isEmpty()) {
+            awaited = List.of();
+            phase = Phase.DRAINED;
+            return;
+        }
+        awaited = running.isEmpty()
+                ? List.of(
+                        sample.open().isEmpty()
+                                ? "unknown ones, as PostgreSQL does not answer"
+                                : "clients of PgBouncer")
+                : names(running);
+        if (onlyOldAreLeft || held.compareTo(limit) >= 0) {
+            phase = isLate || tries == TRIES ? Phase.OVERDUE : Phase.DRAINING;
+            holds = phase == Phase.OVERDUE && mayTerminate;
+            tryAt = now.plus(limit);
+        }
+    }
+
+    private static List<OpenTransaction> asOldAs(Sample sample, Duration age) {
+        return sample.open().orElse(List.of()).stream()
+                .filter(one -> one.isAsOldAs(age))
+                .toList();
+    }
+
+    private static List<String> names(List<OpenTransaction> all) {
+        var unnamed = all.size() - ClientsReport.MOST_NAMED;
+        return Stream.concat(
+                        all.stream().limit(ClientsReport.MOST_NAMED).map(OpenTransaction::description),
+                        unnamed > 0 ? Stream.of("and %d more".formatted(unnamed)) : Stream.empty())
+                .toList();
+    }
+}

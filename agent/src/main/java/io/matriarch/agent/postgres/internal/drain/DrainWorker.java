@@ -1,0 +1,162 @@
+package io.matriarch.agent.postgres.internal.drain;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.internal.drain.ClientsReport;
+import io.matriarch.protocol.internal.drain.ClientsReport.Phase;
+import io.matriarch.protocol.internal.drain.DrainOrder;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.runtime.Deadline;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out one {@link DrainOrder} at a time, on a thread of its own. The agent's loop never waits for it. */
+public final class DrainWorker {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DrainWorker.class);
+    private static final Duration ANSWER = Duration.ofSeconds(1);
+    private static final Duration WHILE_HELD = Duration.ofMillis(5);
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+
+    /**
+     * The poolers that lead to the local server.
+     *
+     * @param hold pauses or resumes them, and returns at once
+     * @param transactions how many they have; empty unless all are paused
+     */
+    public record Poolers(Consumer<Boolean> hold, Supplier<OptionalInt> transactions) {}
+
+    /** The work on one order. The worker's lock guards its fields. */
+    private static final class Run {
+        private final DrainOrder order;
+        private Deadline validUntil;
+        private Phase phase;
+        private List<String> awaited = List.of();
+        private boolean isOver;
+
+        Run(DrainOrder order, Deadline validUntil) {
+            this.order = order;
+            this.validUntil = validUntil;
+            phase = order.prewarm().isPresent() ? Phase.PREWARMING : Phase.DRAINING;
+        }
+    }
+
+    private final Home home;
+    private final Poolers poolers;
+    private final Waiting waiting;
+    private final Runnable changed;
+    private volatile AgentConfig config;
+    private @Nullable Run current;
+
+    /** @param changed called when the orchestrator has to get a report at once */
+    public DrainWorker(Home home, AgentConfig config, Poolers poolers, Waiting waiting, Runnable changed) {
+        this.home = home;
+        this.config = config;
+        this.poolers = poolers;
+        this.waiting = waiting;
+        this.changed = changed;
+    }
+
+    /**
+     * Called after each step of the agent, once the sidecars know of that step.
+     *
+     * @param serverStops whether the server is stopping or down; the agent's state then decides whether clients are held
+     */
+    public synchronized void consider(AgentConfig next, boolean serverStops) {
+        config = next;
+        if (serverStops && current != null && current.order.prewarm().isEmpty() && !current.isOver) {
+            current.isOver = true;
+            current.phase = Phase.DRAINED;
+            poolers.hold().accept(false);
+        }
+    }
+
+    public synchronized void receive(DrainOrder order) {
+        var validUntil = waiting.deadline(DrainOrder.VALID_FOR);
+        if (current != null && current.order.equals(order)) {
+            current.validUntil = validUntil;
+            return;
+        }
+        var run = new Run(order, validUntil);
+        current = run;
+        poolers.hold().accept(false);
+        Thread.ofVirtual().name("drain").start(() -> work(run));
+    }
+
+    /** @param longTransactions those of the last health check */
+    public synchronized ClientsReport report(List<String> longTransactions) {
+        return new ClientsReport(
+                current == null || current.isOver || current.awaited.isEmpty() ? longTransactions : current.awaited,
+                Optional.ofNullable(current).map(run -> new ClientsReport.Progress(run.order.operation(), run.phase)));
+    }
+
+    private void work(Run run) {
+        try (var sql = new Sql(() -> Sql.Target.superuser(home, ServerSettings.of(config)), waiting.ticker())) {
+            if (run.order.prewarm().isPresent()) {
+                new Prewarm(home, ServerSettings.of(config), waiting, () -> isWanted(run))
+                        .of(run.order.prewarm().get(), sql);
+                publish(run, Phase.PREWARMED, List.of(), false);
+            } else {
+                drain(run, sql);
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        } finally {
+            end(run);
+        }
+    }
+
+    private void drain(Run run, Sql sql) throws InterruptedException {
+        var tries = new DrainTries(
+                config.settings().value(NamedSetting.SWITCHOVER_DRAIN).orElseThrow(), run.order.mayTerminate());
+        var startNanos = waiting.ticker().nanos();
+        while (isWanted(run) && tries.phase() == Phase.DRAINING) {
+            var pooled = tries.holds() ? poolers.transactions().get() : OptionalInt.empty();
+            var now = Duration.ofNanos(waiting.ticker().nanos() - startNanos);
+            tries.advance(
+                    new DrainTries.Sample(sql.ask(ANSWER, OpenTransaction::all).toOptional(), pooled), now);
+            publish(run, tries.phase(), tries.awaited(), tries.holds());
+            waiting.pause().pause(tries.holds() ? WHILE_HELD : BETWEEN_LOOKS);
+        }
+        sql.hangUp();
+        while (isWanted(run)) {
+            waiting.pause().pause(BETWEEN_LOOKS);
+        }
+    }
+
+    private synchronized boolean isWanted(Run run) {
+        return run.equals(current) && !run.isOver && !run.validUntil.hasPassed();
+    }
+
+    private synchronized void publish(Run run, Phase phase, List<String> awaited, boolean holds) {
+        if (isWanted(run)) {
+            poolers.hold().accept(holds);
+            run.awaited = awaited;
+            if (run.phase != phase) {
+                run.phase = phase;
+                run.isOver = phase == Phase.PREWARMED;
+                changed.run();
+                LOG.info("before a planned stop: {} {}", phase, String.join(", ", awaited));
+            }
+        }
+    }
+
+    /** An order that has expired is forgotten, so it begins again if it comes again. */
+    private synchronized void end(Run run) {
+        if (run.equals(current) && !run.isOver) {
+            current = null;
+            poolers.hold().accept(false);
+            changed.run();
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.matriarch.agent.postgres.internal.drain;
+
+import io.matriarch.protocol.internal.drain.ClientsReport;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A client's transaction.
+ *
+ * @param local whether it came through the Unix socket, as those of PgBouncer do
+ */
+public record OpenTransaction(String description, Duration age, boolean local) {
+
+    /** A failed transaction has no start time, and keeps its pooled connection until the client rolls it back. */
+    private static final String START =
+            "CASE state WHEN 'idle in transaction (aborted)' THEN state_change ELSE xact_start END";
+
+    /** Only ASCII: the name of a role or database can be invalid in this session's encoding, which would fail the health check. */
+    private static final String DESCRIPTION = """
+            'pid ' || pid || ' (' || concat_ws(', ', nullif(application_name, ''), host(client_addr),
+                'since ' || to_char($START AT TIME ZONE 'UTC', 'HH24:MI:SS') || ' UTC') || ')'""";
+
+    private static final String OF_CLIENT =
+            "application_name NOT IN ('matriarch', 'matriarch-check') AND application_name NOT LIKE 'pgBackRest [%'";
+
+    /** An aggregate over the client backends in pg_stat_activity, with a line for each of the oldest transactions. */
+    public static final String LONG_ONES =
+            """
+            array_to_string((array_agg(%s ORDER BY $START)
+                FILTER (WHERE $START < statement_timestamp() - interval '1 s' AND %s))[1:%d], chr(10))""".formatted(DESCRIPTION, OF_CLIENT, ClientsReport.MOST_NAMED).replace("$START", START);
+
+    private static final String ALL = """
+            SELECT %s, (extract(epoch FROM statement_timestamp() - $START) * 1000)::bigint, client_addr IS NULL
+            FROM pg_stat_activity WHERE backend_type = 'client backend' AND $START IS NOT NULL AND %s
+            ORDER BY $START""".formatted(DESCRIPTION, OF_CLIENT).replace("$START", START);
+
+    /** The oldest first. */
+    static List<OpenTransaction> all(Connection connection) throws SQLException {
+        var all = new ArrayList<OpenTransaction>();
+        try (var statement = connection.createStatement();
+                var rows = statement.executeQuery(ALL)) {
+            while (rows.next()) {
+                all.add(new OpenTransaction(rows.getString(1), Duration.ofMillis(rows.getLong(2)), rows.getBoolean(3)));
+            }
+        }
+        return all;
+    }
+
+    boolean isAsOldAs(Duration time) {
+        return age.compareTo(time) >= 0;
+    }
+}

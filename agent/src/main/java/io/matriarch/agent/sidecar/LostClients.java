@@ -1,0 +1,131 @@
+package io.matriarch.agent.sidecar;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.protocol.agent.AgentConfig;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the transactions of clients that were lost while an answer was on its way, as when another member's host dies with its HAProxy. Linux
+ * sends no keepalives then, and their locks would stay for a quarter of an hour. For one thread.
+ */
+final class LostClients {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LostClients.class);
+    private static final Duration ANSWER = Duration.ofSeconds(2);
+
+    /** They take at least 12 s. A slow reader has another timer, and no retransmissions. */
+    private static final int RETRANSMISSIONS = 6;
+
+    private static final String RETRANSMISSION_TIMER = "01:";
+    private static final int RETRANSMITTED_COLUMN = 12;
+
+    private final Path directory;
+    private final Waiting waiting;
+    private List<String> retransmitted = List.of();
+
+    LostClients(Path directory, Waiting waiting) {
+        this.directory = directory;
+        this.waiting = waiting;
+    }
+
+    /** Of the direct sessions only those are ended that come through a member. */
+    void end(AgentConfig config) throws IOException {
+        var lost = silentPeers();
+        var conditions = new ArrayList<String>();
+        for (var peer : lost.getOrDefault(config.settings().port(), Set.of())) {
+            var host = peer.getAddress().getHostAddress();
+            if (config.members().stream()
+                    .anyMatch(member ->
+                            InetAddress.ofLiteral(member.address().value()).equals(peer.getAddress()))) {
+                conditions.add("(client_addr = '%s' AND client_port = %d)".formatted(host, peer.getPort()));
+            }
+        }
+        var pooler = config.settings().around().pooler();
+        if (pooler.isPresent()) {
+            conditions.addAll(inPooler(Pgbouncer.OWN, pooler.get().port(), lost));
+            conditions.addAll(inPooler(Pgbouncer.OF_LEADER, pooler.get().leaderPort(), lost));
+        }
+        if (!conditions.isEmpty()) {
+            var home = Home.below(Path.of(config.baseDirectory()), config.instance(), List.of());
+            try (var sql = new Sql(() -> Sql.Target.superuser(home, ServerSettings.of(config)), waiting.ticker())) {
+                sql.values(
+                                ANSWER,
+                                "SELECT pid, pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'client backend' AND (%s)"
+                                        .formatted(String.join(" OR ", conditions)))
+                        .forEach(pid -> LOG.warn("ended the session with pid {}, whose client is unreachable", pid));
+            }
+        }
+    }
+
+    /** Disconnects them from 1.24 on, where clients have ids. Before that, it returns conditions for their local backends. */
+    private List<String> inPooler(String name, int port, Map<Integer, Set<InetSocketAddress>> lost) throws IOException {
+        var peers = lost.get(port);
+        if (peers == null) {
+            return List.of();
+        }
+        var console = new PoolerConsole(directory.resolve(name).resolve(Pgbouncer.socket(port)), waiting);
+        var clients = console.ask(
+                "SHOW CLIENTS",
+                row -> !row.getOrDefault("link", "").isEmpty()
+                        && !"unix".equals(row.get("addr"))
+                        && peers.contains(new InetSocketAddress(
+                                row.getOrDefault("addr", ""), Integer.parseInt(row.getOrDefault("port", "0")))));
+        if (clients.stream().anyMatch(row -> row.containsKey("id"))) {
+            LOG.warn("disconnecting {} unreachable clients of {}", clients.size(), name);
+            console.tell(
+                    clients.stream().map(row -> "KILL_CLIENT " + row.get("id")).toList());
+            return List.of();
+        }
+        var links = clients.stream().map(row -> row.getOrDefault("ptr", "")).toList();
+        return console
+                .ask(
+                        "SHOW SERVERS",
+                        row -> "unix".equals(row.get("addr")) && links.contains(row.getOrDefault("link", "")))
+                .stream()
+                .map(row -> "pid = " + Integer.parseInt(row.getOrDefault("remote_pid", "0")))
+                .toList();
+    }
+
+    /** By local port. The tables are long, so they are read only after the kernel has retransmitted something. */
+    private Map<Integer, Set<InetSocketAddress>> silentPeers() throws IOException {
+        var before = retransmitted;
+        retransmitted = Files.readAllLines(Path.of("/proc/net/snmp")).stream()
+                .filter(line -> line.startsWith("Tcp:"))
+                .map(line -> line.split(" ", -1)[RETRANSMITTED_COLUMN])
+                .toList();
+        var peers = new TreeMap<Integer, Set<InetSocketAddress>>();
+        for (var table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+            if (retransmitted.equals(before) || !Files.exists(table)) {
+                continue;
+            }
+            try (var lines = Files.newBufferedReader(table)) {
+                for (var line = lines.readLine(); line != null; line = lines.readLine()) {
+                    var fields = line.strip().split(" +", 8);
+                    if (fields[5].startsWith(RETRANSMISSION_TIMER)
+                            && HexFormat.fromHexDigits(fields[6]) >= RETRANSMISSIONS) {
+                        peers.computeIfAbsent(ListeningSocket.parse(fields[1]).getPort(), _ -> new LinkedHashSet<>())
+                                .add(ListeningSocket.parse(fields[2]));
+                    }
+                }
+            }
+        }
+        return peers;
+    }
+}

@@ -1,0 +1,78 @@
+package io.matriarch.agent.postgres.internal.drain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.internal.drain.ClientsReport.Phase;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class DrainTriesTest {
+
+    /** A transaction, in seconds from the start of the drain. */
+    private record Span(int from, int to, boolean pooled) {}
+
+    @Test
+    void clientsAreHeldUntilTheRunningTransactionsHaveEnded() {
+        assertThat(run(true, new Span(-1, 2, true), new Span(-1, 4, false))).isEqualTo("##### DRAINED []");
+    }
+
+    @Test
+    void aDirectTransactionThatBeginsLaterIsNotWaitedFor() {
+        assertThat(run(true, new Span(1, 99, false))).isEqualTo("## DRAINED []");
+    }
+
+    @Test
+    void clientsGoOnAfterATryUntilItsObstacleHasEnded() {
+        assertThat(run(true, new Span(0, 12, true))).isEqualTo("#####.......## DRAINED []");
+    }
+
+    @Test
+    void theThirdTryIsTheLast() {
+        Span[] spans = {new Span(0, 7, true), new Span(9, 17, true), new Span(19, 27, true)};
+
+        assertThat(run(true, spans)).isEqualTo("#####.....#####.....###### OVERDUE [from 19]");
+        assertThat(run(false, spans)).isEqualTo("#####.....#####.....#####. OVERDUE [from 19]");
+    }
+
+    @Test
+    void anOldTransactionStallsNobodyAndAloneIsEnded() {
+        Span[] spans = {new Span(-60, 99, true), new Span(29, 32, true)};
+
+        assertThat(run(true, spans)).isEqualTo(".".repeat(30) + "### OVERDUE [from -60]");
+        assertThat(run(false, spans)).isEqualTo(".".repeat(31) + " OVERDUE [from -60]");
+    }
+
+    @Test
+    void aServerOrPoolerThatDoesNotAnswerIsNotDrained() {
+        var tries = new DrainTries(Duration.ofSeconds(5), true);
+        for (var second = 0; second < 3; second++) {
+            tries.advance(new DrainTries.Sample(Optional.empty(), OptionalInt.of(0)), Duration.ofSeconds(second));
+            tries.advance(
+                    new DrainTries.Sample(Optional.of(List.of()), OptionalInt.empty()), Duration.ofSeconds(second));
+        }
+
+        assertThat(tries.phase()).isEqualTo(Phase.DRAINING);
+    }
+
+    /** One character a second, which is # while clients are held. */
+    private static String run(boolean mayTerminate, Span... spans) {
+        var tries = new DrainTries(Duration.ofSeconds(5), mayTerminate);
+        var held = new StringBuilder();
+        while (tries.phase() == Phase.DRAINING && held.length() < 60) {
+            var now = held.length();
+            var open = Stream.of(spans)
+                    .filter(span -> span.from() <= now && now < span.to())
+                    .map(span -> new OpenTransaction(
+                            "from " + span.from(), Duration.ofSeconds(now - span.from()), span.pooled()))
+                    .toList();
+            var pooled = (int) open.stream().filter(OpenTransaction::local).count();
+            tries.advance(new DrainTries.Sample(Optional.of(open), OptionalInt.of(pooled)), Duration.ofSeconds(now));
+            held.append(tries.holds() ? '#' : '.');
+        }
+        return "%s %s %s".formatted(held, tries.phase(), tries.awaited());
+    }
+}

@@ -1,0 +1,219 @@
+package io.matriarch.cluster.internal.drain;
+
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.AgentReport.Ailment;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Suspicion;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ScheduleCreated;
+import io.matriarch.protocol.event.TerminationDecided;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.ClosedPrimary;
+import io.matriarch.protocol.internal.drain.ClientsReport;
+import io.matriarch.protocol.internal.drain.ClientsReport.Phase;
+import io.matriarch.protocol.internal.drain.DrainOrder;
+import io.matriarch.protocol.spec.NamedSetting;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The last step before {@code operation} stops the server of {@code instance} (docs/adr/0053-a-planned-stop-drains-its-clients.md). */
+public record Drain(DecisionContext context, OperationId operation, InstanceId instance) {
+
+    private static final List<Ailment> FAULTS =
+            List.of(Ailment.WAL_DISK_FULL, Ailment.DATA_DISK_FULL, Ailment.COMMITS_HANG);
+
+    /** Adds {@code --no-terminate} to the operation that {@code decision} starts or schedules. */
+    public static Decision withoutTermination(Decision decision, Instant now) {
+        if (!(decision instanceof Decision.Accepted(var started, var events))) {
+            return decision;
+        }
+        var scheduled = events.stream()
+                .flatMap(event ->
+                        event instanceof ScheduleCreated created ? Stream.of(created.schedule()) : Stream.empty());
+        var forbidden = started.or(scheduled::findFirst).map(id -> new TerminationDecided(id, false, List.of(), now));
+        return new Decision.Accepted(
+                started, Stream.concat(events.stream(), forbidden.stream()).toList());
+    }
+
+    /**
+     * The next events; none while the drain goes on.
+     *
+     * @param stop the events that stop the server
+     * @param abort makes the events that abort the operation for a reason
+     */
+    public List<ClusterEvent> then(List<ClusterEvent> stop, Function<String, List<ClusterEvent>> abort) {
+        if (allowsStop()) {
+            return stop;
+        }
+        if (report().isPresent() && clients().isEmpty()) {
+            return abort.apply("--no-terminate needs an orchestrator, and an agent of its release on " + instance);
+        }
+        if (!isIn(Phase.OVERDUE)) {
+            return List.of();
+        }
+        return isTerminationForbidden()
+                ? abort.apply("--no-terminate was given, and transactions on %s have not ended: %s"
+                        .formatted(instance, String.join(", ", transactions())))
+                : Stream.concat(
+                                Stream.of(new TerminationDecided(operation, true, transactions(), context.now())),
+                                stop.stream())
+                        .toList();
+    }
+
+    public boolean allowsStop() {
+        return !isNeeded() || isIn(Phase.DRAINED) || isDecided(operation, true);
+    }
+
+    /** Whether a restart may be sent. It has no event of its own for that step, so the end of its drain is recorded first. */
+    public boolean allowsRestart() {
+        return isDecided(operation, true) || isCrashRestart() || (clients().isEmpty() && !isNeeded());
+    }
+
+    /** Empty if the stop does not wait for clients. */
+    public Optional<DrainOrder> order() {
+        return clients()
+                .filter(_ -> isNeeded() && !isCheckpointing())
+                .map(_ -> new DrainOrder(operation, Optional.empty(), !isTerminationForbidden()));
+    }
+
+    /** Empty if the switch does not wait for the cache of {@code successor}, or no longer. */
+    public Optional<DrainOrder> prewarming(InstanceId successor) {
+        return clients()
+                .filter(_ -> !fleesFault()
+                        && setting(NamedSetting.SWITCHOVER_PREWARM).isPositive())
+                .filter(clients -> clients.phaseOf(operation).orElse(Phase.PREWARMING) == Phase.PREWARMING)
+                .map(_ -> new DrainOrder(operation, Optional.of(successor), false));
+    }
+
+    /** What prewarming and draining can add to the preparation of a switch. */
+    public Duration longest() {
+        return clients().isEmpty()
+                ? Duration.ZERO
+                : DrainOrder.LONGEST_WAIT
+                        .plus(setting(NamedSetting.SWITCHOVER_DRAIN))
+                        .plus(setting(NamedSetting.SWITCHOVER_PREWARM));
+    }
+
+    /** Replaces the phase of {@code usual} while the operation prewarms or drains. */
+    public Operation.Progress shownIn(Operation.Progress usual) {
+        if (isIn(Phase.PREWARMING)) {
+            return new Operation.Progress(
+                    "prewarming",
+                    usual.since(),
+                    "the successor to read the hot blocks of " + instance,
+                    usual.deadline(),
+                    usual.atDeadline());
+        }
+        return isIn(Phase.DRAINING)
+                ? new Operation.Progress("draining", usual.since(), waitsFor(), usual.deadline(), usual.atDeadline())
+                : usual;
+    }
+
+    /** For the plan; empty without a long transaction. */
+    Optional<String> warning() {
+        return Optional.of("it waits for " + waitsFor())
+                .filter(_ -> isNeeded() && !transactions().isEmpty());
+    }
+
+    private String waitsFor() {
+        return "the transactions on %s to end, for about %d s at most%s"
+                .formatted(
+                        instance,
+                        DrainOrder.LONGEST_WAIT.toSeconds(),
+                        transactions().isEmpty() ? "" : ": " + String.join(", ", transactions()));
+    }
+
+    /** An orchestrator that has just started waits for the first report. */
+    private boolean isNeeded() {
+        if (isCrashRestart()) {
+            return false;
+        }
+        return context.seen()
+                .node(instance)
+                .report()
+                .map(last -> !last.postgres().isStopped()
+                        && last.postgres().state() != PostgresReport.ServerState.STARTING
+                        && (isTerminationForbidden() || (last.clients().isPresent() && !fleesFault())))
+                .orElse(true);
+    }
+
+    /** The checkpoint of an aborted switch goes on, and a restart waits behind it. */
+    private boolean isCheckpointing() {
+        return context.state()
+                        .instance(instance)
+                        .flatMap(InstanceState::task)
+                        .filter(task -> task.operation().equals(operation))
+                        .isPresent()
+                && report().flatMap(AgentReport::activity)
+                        .filter(activity -> activity.what().equals("checkpoint"))
+                        .isPresent();
+    }
+
+    private boolean isCrashRestart() {
+        return suspicion().filter(Suspicion::restartOrdered).isPresent();
+    }
+
+    private Optional<Suspicion> suspicion() {
+        return context.state().suspicion().filter(_ -> context.state().isLedBy(instance));
+    }
+
+    private boolean fleesFault() {
+        return (suspicion().isPresent() && report().isPresent())
+                || report().flatMap(AgentReport::ailment)
+                        .filter(FAULTS::contains)
+                        .isPresent()
+                || context.state()
+                        .instance(instance)
+                        .flatMap(member -> member.integrityOrNone().pageDamage())
+                        .isPresent()
+                || context.members(this::findsServerClosed).size() > 1;
+    }
+
+    private boolean findsServerClosed(InstanceId witness) {
+        return context.seen().node(witness).word().stream()
+                .flatMap(report -> report.troubles().stream())
+                .anyMatch(text -> ClosedPrimary.in(text, instance).isPresent());
+    }
+
+    /** The steps of a rollout have its prohibition, except for a switchover that flees a fault. */
+    private boolean isTerminationForbidden() {
+        return isDecided(operation, false)
+                || context.state()
+                        .rollout()
+                        .filter(rollout -> isDecided(rollout.operation(), false) && !fleesFault())
+                        .isPresent();
+    }
+
+    private boolean isDecided(OperationId id, boolean allowed) {
+        return context.state().terminationDecided(id, allowed).isPresent();
+    }
+
+    private boolean isIn(Phase phase) {
+        return clients().flatMap(clients -> clients.phaseOf(operation)).equals(Optional.of(phase));
+    }
+
+    private List<String> transactions() {
+        return clients().map(ClientsReport::transactions).orElse(List.of());
+    }
+
+    private Optional<ClientsReport> clients() {
+        return report().flatMap(AgentReport::clients);
+    }
+
+    private Optional<AgentReport> report() {
+        return context.seen().node(instance).word();
+    }
+
+    private Duration setting(NamedSetting<Duration> setting) {
+        return context.state().settings().value(setting).orElseThrow();
+    }
+}

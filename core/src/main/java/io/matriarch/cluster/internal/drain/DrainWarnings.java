@@ -1,0 +1,59 @@
+package io.matriarch.cluster.internal.drain;
+
+import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.MajorUpgradeStarted;
+import io.matriarch.protocol.event.RolloutStarted;
+import io.matriarch.protocol.event.SiteSwitchAdvanced;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.site.SiteSwitch;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Names the long transactions that an operation is going to wait for. A dry run gets the same warning. */
+public final class DrainWarnings {
+
+    private static final OperationId PLANNED = new OperationId("planned");
+
+    private DrainWarnings() {}
+
+    public static CommandAnswer added(DecisionContext before, CommandAnswer answer) {
+        return answer instanceof CommandAnswer.Accepted accepted ? on(before, accepted) : answer;
+    }
+
+    public static CommandAnswer.Accepted on(DecisionContext before, CommandAnswer.Accepted answer) {
+        var warnings = of(
+                before,
+                answer.events().stream().map(CommandAnswer.Recorded::event).toList());
+        return warnings.isEmpty()
+                ? answer
+                : answer.warning(Stream.concat(answer.warning().stream(), warnings.stream())
+                        .collect(Collectors.joining("; ")));
+    }
+
+    /** @param events those that start the operation */
+    public static List<String> of(DecisionContext before, List<ClusterEvent> events) {
+        return before.members(id -> events.stream().anyMatch(event -> stops(before.state(), event, id))).stream()
+                .flatMap(id -> new Drain(before, PLANNED, id).warning().stream())
+                .toList();
+    }
+
+    private static boolean stops(ClusterState before, ClusterEvent event, InstanceId id) {
+        return switch (event) {
+            case SwitchoverStarted _, MajorUpgradeStarted _ -> before.isLedBy(id);
+            case SiteSwitchAdvanced site -> site.step().phase() == SiteSwitch.Phase.CHECKPOINT && before.isLedBy(id);
+            case InstanceTaskStarted task ->
+                task.kind() == TaskKind.RESTART && task.instance().equals(id);
+            case RolloutStarted rollout ->
+                rollout.restart().filter(plan -> plan.includes(id)).isPresent();
+            default -> false;
+        };
+    }
+}

@@ -1,0 +1,214 @@
+package io.matriarch.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.drain.Drain;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceTaskFailed;
+import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.RolloutStarted;
+import io.matriarch.protocol.event.SwitchoverAbandoned;
+import io.matriarch.protocol.event.SwitchoverPrepared;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.event.TerminationDecided;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.drain.ClientsReport;
+import io.matriarch.protocol.internal.drain.ClientsReport.Phase;
+import io.matriarch.protocol.internal.drain.DrainOrder;
+import io.matriarch.protocol.internal.drain.Termination;
+import io.matriarch.protocol.spec.Maintenance;
+import io.matriarch.testing.Scene;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class DrainTest {
+
+    private static final ClusterCommand SWITCHOVER = new ClusterCommand.Switchover(Optional.of(Scene.instance(2)));
+    private static final ClusterCommand RESTART = new ClusterCommand.Restart(Scene.instance(2));
+    private static final List<String> EXPORT = List.of("pid 7 (export)");
+    private static final ClientsReport BUSY = new ClientsReport(EXPORT, Optional.empty());
+
+    private final Scene scene = Scene.aCluster().withClients(1, BUSY).withClients(2, BUSY);
+
+    @Test
+    void aSwitchoverPrewarmsThenWritesItsCheckpointThenDrains() {
+        scene.commanded(SWITCHOVER);
+        assertThat(order(1).flatMap(DrainOrder::prewarm)).contains(Scene.instance(2));
+        assertThat(work(1)).isEmpty();
+
+        reports(1, Phase.PREWARMED);
+        assertThat(order(1)).isEmpty();
+        assertThat(work(1)).contains(ToAgent.Work.CHECKPOINT);
+
+        afterCheckpoint(Phase.DRAINING);
+        assertThat(order(1)).contains(new DrainOrder(operation(), Optional.empty(), true));
+        assertThat(LeaderChangeOperation.in(context())
+                        .findFirst()
+                        .orElseThrow()
+                        .progress()
+                        .waitsFor())
+                .contains(EXPORT);
+        assertThat(last()).isInstanceOf(SwitchoverStarted.class);
+
+        reports(1, Phase.DRAINED);
+        assertThat(last()).isInstanceOf(SwitchoverPrepared.class);
+        assertThat(scene.recorded()).noneMatch(TerminationDecided.class::isInstance);
+    }
+
+    @Test
+    void transactionsAreNamedBeforeTheyAreEnded() {
+        scene.commanded(SWITCHOVER);
+        afterCheckpoint(Phase.OVERDUE);
+
+        assertThat(scene.recorded())
+                .endsWith(
+                        new TerminationDecided(operation(), true, EXPORT, scene.now()),
+                        new SwitchoverPrepared(operation(), Scene.instance(1), scene.now()));
+    }
+
+    @Test
+    void noTerminateAbortsTheSwitchover() {
+        scene.commanded(new ClusterCommand.WithoutTermination(SWITCHOVER));
+        afterCheckpoint(Phase.OVERDUE);
+
+        assertThat(scene.recorded())
+                .anyMatch(SwitchoverAbandoned.class::isInstance)
+                .noneMatch(SwitchoverPrepared.class::isInstance);
+    }
+
+    @Test
+    void noTerminateAbortsItAlsoWhereNobodyCanDrain() {
+        scene.commanded(new ClusterCommand.WithoutTermination(SWITCHOVER));
+        scene.workEnded(1, operation(), Optional.empty()).react();
+
+        assertThat(scene.recorded())
+                .anyMatch(SwitchoverAbandoned.class::isInstance)
+                .noneMatch(SwitchoverPrepared.class::isInstance);
+    }
+
+    @Test
+    void aSwitchoverFromAFullDiskWaitsForNothing() {
+        scene.commanded(SWITCHOVER)
+                .withWalDisk(1, 1 << 20, Optional.of(AgentReport.Ailment.WAL_DISK_FULL))
+                .withClients(1, BUSY);
+
+        assertThat(order(1)).isEmpty();
+        assertThat(work(1)).contains(ToAgent.Work.CHECKPOINT);
+        assertThat(new Drain(context(), operation(), Scene.instance(1)).allowsStop())
+                .isTrue();
+    }
+
+    @Test
+    void aCrashEndsThePrewarmingAtOnce() {
+        scene.commanded(SWITCHOVER);
+        reports(1, Phase.PREWARMING);
+
+        scene.postgresCrashes(1, "0/5000000").react();
+
+        assertThat(scene.recorded())
+                .anyMatch(SwitchoverAbandoned.class::isInstance)
+                .anyMatch(LeaderSuspected.class::isInstance);
+    }
+
+    @Test
+    void aRestartIsSentOnlyAfterItsDrain() {
+        scene.commanded(RESTART);
+        reports(2, Phase.DRAINING);
+        assertThat(work(2)).isEmpty();
+
+        reports(2, Phase.OVERDUE);
+        assertThat(last()).isInstanceOf(TerminationDecided.class);
+        assertThat(work(2)).contains(ToAgent.Work.RESTART);
+    }
+
+    @Test
+    void aNewOrchestratorDoesNotSendARestartBeforeItKnowsOfTheClients() {
+        scene.commanded(RESTART).anotherOrchestratorStarts();
+
+        assertThat(work(2)).isEmpty();
+    }
+
+    @Test
+    void aScheduledRestartKeepsNoTerminate() {
+        var what = Maintenance.Restart.of(Scene.instance(2), false);
+        scene.commanded(new ClusterCommand.WithoutTermination(
+                new ClusterCommand.Maintain(what, Optional.of(scene.now().plusMillis(10)), false)));
+        scene.after(Duration.ofMillis(10)).react();
+        assertThat(order(2).map(DrainOrder::mayTerminate)).contains(false);
+
+        reports(2, Phase.OVERDUE);
+        assertThat(last()).isInstanceOf(InstanceTaskFailed.class);
+
+        scene.commanded(new ClusterCommand.WithoutTermination(RESTART));
+        assertThat(scene.state().terminations()).contains(List.of(new Termination(operation(), false, scene.now())));
+    }
+
+    @Test
+    void theStepOfAnAbortedRolloutKeepsNoTerminate() {
+        var rollout = new OperationId("rollout");
+        scene.happened(new RolloutStarted(rollout, List.of(), scene.now()))
+                .happened(new TerminationDecided(rollout, false, List.of(), scene.now()))
+                .happened(new InstanceTaskStarted(
+                        new OperationId("step"), Scene.instance(2), TaskKind.RESTART, scene.now()));
+        scene.happened(scene.state().rollout().orElseThrow().abandoned("aborted", scene.now()));
+
+        assertThat(order(2).map(DrainOrder::mayTerminate)).contains(false);
+    }
+
+    @Test
+    void thePrimarysRestartAfterALongDrainIsNoFailure() {
+        scene.commanded(new ClusterCommand.Restart(Scene.instance(1))).after(Duration.ofSeconds(30));
+        scene.happened(new TerminationDecided(member(1).task().orElseThrow().operation(), true, EXPORT, scene.now()));
+
+        scene.ending(1).react();
+
+        assertThat(scene.recorded()).noneMatch(LeaderSuspected.class::isInstance);
+    }
+
+    private void afterCheckpoint(Phase phase) {
+        scene.workEnded(1, operation(), Optional.empty());
+        reports(1, phase);
+    }
+
+    private void reports(int seq, Phase phase) {
+        scene.withClients(seq, new ClientsReport(EXPORT, Optional.of(new ClientsReport.Progress(operation(), phase))))
+                .react();
+    }
+
+    private OperationId operation() {
+        return scene.state()
+                .change()
+                .map(LeadershipChange::operation)
+                .orElseGet(() -> member(2).task().orElseThrow().operation());
+    }
+
+    private Optional<DrainOrder> order(int seq) {
+        return Directives.drain(context(), member(seq));
+    }
+
+    private Optional<ToAgent.Work> work(int seq) {
+        return Directives.work(scene.state(), scene.seen(), member(seq)).map(ToAgent.Perform::work);
+    }
+
+    private InstanceState member(int seq) {
+        return scene.state().instance(Scene.instance(seq)).orElseThrow();
+    }
+
+    private DecisionContext context() {
+        return DecisionContext.preview(scene.state(), scene.seen(), scene.now());
+    }
+
+    private ClusterEvent last() {
+        return scene.recorded().getLast();
+    }
+}

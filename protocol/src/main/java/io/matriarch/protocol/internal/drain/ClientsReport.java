@@ -1,0 +1,41 @@
+package io.matriarch.protocol.internal.drain;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.id.OperationId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The clients of a server.
+ *
+ * @param transactions for people, the oldest first: those that a drain waits for, or without one those that have run for over a second
+ * @param progress of the last {@link DrainOrder}
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record ClientsReport(List<String> transactions, Optional<Progress> progress) {
+
+    public static final int MOST_NAMED = 10;
+
+    public ClientsReport {
+        transactions = List.copyOf(transactions);
+    }
+
+    /** How far the order of that operation has come. */
+    public record Progress(OperationId operation, Phase phase) {}
+
+    /** The phases of both kinds of order. */
+    public enum Phase {
+        PREWARMING,
+        /** Also after a failure or at the deadline, since a cold cache stops no switch. */
+        PREWARMED,
+        DRAINING,
+        /** Clients are held, and their transactions have ended. */
+        DRAINED,
+        /** Transactions have outlasted the last try. */
+        OVERDUE
+    }
+
+    public Optional<Phase> phaseOf(OperationId operation) {
+        return progress.filter(own -> own.operation().equals(operation)).map(Progress::phase);
+    }
+}
