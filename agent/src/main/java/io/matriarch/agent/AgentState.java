@@ -69,6 +69,9 @@ public record AgentState(
 
     private static final Duration SOON_BACK = Duration.ofSeconds(10);
 
+    /** A former primary replays WAL before it serves its readers again. They are released before a usual timeout of 30 s. */
+    private static final Duration LONGEST_HELD_START = Duration.ofSeconds(25);
+
     public AgentState {
         channels = List.copyOf(channels);
         errands = List.copyOf(errands);
@@ -260,7 +263,8 @@ public record AgentState(
         return switch (server.seen().state()) {
             case RUNNING -> Optional.of(server.doomed());
             case STOPPING -> Optional.of(true);
-            case STOPPED, CRASHED, STARTING -> Optional.of(soon);
+            case STOPPED, CRASHED -> Optional.of(soon);
+            case STARTING -> Optional.of(nowNanos - server.sinceNanos() < LONGEST_HELD_START.toNanos());
             case ABSENT, INITIALIZING, CLONING, REWINDING -> Optional.of(false);
             case UNKNOWN -> server.isDown() ? Optional.of(soon) : Optional.empty();
         };

@@ -170,6 +170,8 @@ final class InstallersSystemIT {
         lab.startOrchestrator();
         lab.matriarch("adopt", "--patroni", url, "--out", "cluster.yml").orThrow();
         assertThat(lab.read("cluster.yml")).doesNotContain("secret", "PRIVATE KEY", "resolve before");
+        assertThat(lab.read("cluster.yml"))
+                .containsPattern("pgbouncer_ignore_param: .?extra_float_digits, search_path");
     }
 
     private void adopt(String scheme) throws IOException {

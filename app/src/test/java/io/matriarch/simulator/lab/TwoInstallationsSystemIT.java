@@ -44,6 +44,11 @@ final class TwoInstallationsSystemIT {
         var writers = Stream.concat(east.writers("east", 1).stream(), west.writers("west", 1).stream())
                 .toList();
         refuseAToken();
+        lab.await(
+                "the warning about the generated passwords",
+                () -> lab.matriarch("site", "demote", east.name(), "--dry-run")
+                        .output()
+                        .contains("different passwords for dbuser_monitor"));
         west.run("site", "promote", west.name(), "--token", demote(east));
         east.awaitFollowing(west);
         switchBackAsPatronictlDoes();
