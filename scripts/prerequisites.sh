@@ -70,7 +70,6 @@ missing_packages() {
         api) missing_for_api && return ;;
         packaging) missing_for_packaging && return ;;
         node) missing_for_node && return ;;
-        drivers) missing_for_drivers && return ;;
         wan) missing_for_wan && return ;;
         browser) { have chromium || printf 'chromium\ttests the web console\n'; } && return ;;
         venv) { for_python ensurepip || printf 'python3-venv\tinstalls Ruff\n'; } && return ;;
@@ -108,11 +107,6 @@ missing_packages() {
     [ -x /usr/bin/patronictl ] || printf 'patroni\ttests that patronictl can read our etcd keys\n'
     for_python etcd || printf "python3-etcd\tPatroni's etcd client\n"
     have prometheus || printf 'prometheus\ttests the scrape targets\n'
-}
-missing_for_drivers() {
-    missing_for_node
-    missing_for_wan
-    for_python psycopg || printf 'python3-psycopg\ta client of the service ports\n'
 }
 missing_for_wan() {
     have wirefilter || printf 'vde-wirefilter\tdelays the link between two sites\n'

@@ -30,8 +30,7 @@ final class FormerPrimaryProbe {
 
     /** Begins a handshake and returns at once. */
     void start(InetSocketAddress address) {
-        var reachable =
-                CompletableFuture.supplyAsync(() -> answers(address, HANDSHAKE_MILLIS), Thread::startVirtualThread);
+        var reachable = CompletableFuture.supplyAsync(() -> answers(address), Thread::startVirtualThread);
         early = Optional.of(new Attempt(address, Deadline.in(VALID_FOR, ticker), reachable));
     }
 
@@ -39,12 +38,12 @@ final class FormerPrimaryProbe {
     boolean isReachable(InetSocketAddress address) {
         var recent = early.filter(attempt ->
                 attempt.address().equals(address) && !attempt.expiry().hasPassed());
-        return (recent.isEmpty() || recent.get().reachable().join()) && answers(address, HANDSHAKE_MILLIS);
+        return (recent.isEmpty() || recent.get().reachable().join()) && answers(address);
     }
 
-    static boolean answers(InetSocketAddress address, int timeoutMillis) {
+    private static boolean answers(InetSocketAddress address) {
         try (var socket = new Socket()) {
-            socket.connect(address, timeoutMillis);
+            socket.connect(address, HANDSHAKE_MILLIS);
             return true;
         } catch (ConnectException refused) {
             return true;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,18 +37,37 @@ final class LostClients {
     private static final String RETRANSMISSION_TIMER = "01:";
     private static final int RETRANSMITTED_COLUMN = 12;
 
+    /** A connection whose peer acknowledges nothing. */
+    private record Silent(int localPort, InetSocketAddress peer, int retransmissions) {}
+
     private final Path directory;
     private final Waiting waiting;
+    private final Consumer<List<InetSocketAddress>> servers;
     private List<String> retransmitted = List.of();
+    private Set<Silent> known = Set.of();
 
-    LostClients(Path directory, Waiting waiting) {
+    /** @param servers gets the silent peers, which can also be a pooler's servers; again only after another retransmission, so ever more rarely */
+    LostClients(Path directory, Waiting waiting, Consumer<List<InetSocketAddress>> servers) {
         this.directory = directory;
         this.waiting = waiting;
+        this.servers = servers;
     }
 
     /** Of the direct sessions only those are ended that come through a member. */
     void end(AgentConfig config) throws IOException {
-        var lost = silentPeers();
+        var silent = silentConnections();
+        var fresh = silent.stream()
+                .filter(one -> !known.contains(one))
+                .map(Silent::peer)
+                .distinct()
+                .toList();
+        known = silent;
+        if (!fresh.isEmpty()) {
+            servers.accept(fresh);
+        }
+        var lost = new TreeMap<Integer, Set<InetSocketAddress>>();
+        silent.forEach(one -> lost.computeIfAbsent(one.localPort(), _ -> new LinkedHashSet<>())
+                .add(one.peer()));
         var conditions = new ArrayList<String>();
         for (var peer : lost.getOrDefault(config.settings().port(), Set.of())) {
             var host = peer.getAddress().getHostAddress();
@@ -103,14 +123,14 @@ final class LostClients {
                 .toList();
     }
 
-    /** By local port. The tables are long, so they are read only after the kernel has retransmitted something. */
-    private Map<Integer, Set<InetSocketAddress>> silentPeers() throws IOException {
+    /** The tables are long, so they are read only after the kernel has retransmitted something. */
+    private Set<Silent> silentConnections() throws IOException {
         var before = retransmitted;
         retransmitted = Files.readAllLines(Path.of("/proc/net/snmp")).stream()
                 .filter(line -> line.startsWith("Tcp:"))
                 .map(line -> line.split(" ", -1)[RETRANSMITTED_COLUMN])
                 .toList();
-        var peers = new TreeMap<Integer, Set<InetSocketAddress>>();
+        var silent = new LinkedHashSet<Silent>();
         for (var table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
             if (retransmitted.equals(before) || !Files.exists(table)) {
                 continue;
@@ -120,12 +140,14 @@ final class LostClients {
                     var fields = line.strip().split(" +", 8);
                     if (fields[5].startsWith(RETRANSMISSION_TIMER)
                             && HexFormat.fromHexDigits(fields[6]) >= RETRANSMISSIONS) {
-                        peers.computeIfAbsent(ListeningSocket.parse(fields[1]).getPort(), _ -> new LinkedHashSet<>())
-                                .add(ListeningSocket.parse(fields[2]));
+                        silent.add(new Silent(
+                                ListeningSocket.parse(fields[1]).getPort(),
+                                ListeningSocket.parse(fields[2]),
+                                HexFormat.fromHexDigits(fields[6])));
                     }
                 }
             }
         }
-        return peers;
+        return silent;
     }
 }

@@ -36,6 +36,9 @@ final class ServiceProbe {
     private static final Duration WHILE_REPORTED = Duration.ofSeconds(1);
     private static final int STATUS_COLUMN = 17;
 
+    /** While no pool is at a limit. PgBouncer logs each login to its console. */
+    private static final Duration BETWEEN_POOL_CHECKS = Duration.ofSeconds(45);
+
     private final Path directory;
     private final Waiting waiting;
     /** From when each failing service is reported; a change of primary is over before that. */
@@ -48,13 +51,15 @@ final class ServiceProbe {
     private List<Member> servedOffline = List.of();
 
     private Deadline nextLogin;
+    private Deadline nextPools;
     private int turn;
 
-    ServiceProbe(Path directory, Waiting waiting, boolean poolerShowsState) {
+    ServiceProbe(Path directory, Waiting waiting, boolean poolerShowsState, LostClients lostClients) {
         this.poolerShowsState = poolerShowsState;
         this.directory = directory;
         this.waiting = waiting;
-        this.lostClients = new LostClients(directory, waiting);
+        this.lostClients = lostClients;
+        this.nextPools = waiting.deadline(BETWEEN_POOL_CHECKS);
         this.nextLogin = waiting.deadline(Duration.ZERO);
     }
 
@@ -105,10 +110,16 @@ final class ServiceProbe {
                 LOG.debug("HAProxy does not answer, which its worker reports: {}", down.getMessage());
             }
         }
-        settings.around().pooler().filter(_ -> !now.betweenLeaders()).ifPresent(pooler -> {
-            examinePooler(Pgbouncer.OWN, pooler.port(), problems);
-            examinePooler(Pgbouncer.OF_LEADER, pooler.leaderPort(), problems);
-        });
+        var checksPools =
+                nextPools.hasPassed() || failing.containsKey(Pgbouncer.OWN) || failing.containsKey(Pgbouncer.OF_LEADER);
+        settings.around()
+                .pooler()
+                .filter(_ -> checksPools && !now.betweenLeaders())
+                .ifPresent(pooler -> {
+                    nextPools = waiting.deadline(BETWEEN_POOL_CHECKS);
+                    examinePooler(Pgbouncer.OWN, pooler.port(), problems);
+                    examinePooler(Pgbouncer.OF_LEADER, pooler.leaderPort(), problems);
+                });
         failing.keySet().retainAll(problems.keySet());
         failedLogins.keySet().retainAll(problems.keySet());
         return problems.entrySet().stream()

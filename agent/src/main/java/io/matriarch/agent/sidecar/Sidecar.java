@@ -136,7 +136,11 @@ public record Sidecar(
 
     /** The same before it has been told anything. */
     Sidecar untold() {
-        return new Sidecar(name, debianPackage, command, files, check, reload, probe, List.of());
+        return withOrders(List.of());
+    }
+
+    Sidecar withOrders(List<String> next) {
+        return new Sidecar(name, debianPackage, command, files, check, reload, probe, next);
     }
 
     /** Variables of its environment. */

@@ -63,7 +63,6 @@ final class SidecarProcess {
     private final OsAccount account;
     private final Waiting waiting;
     private final FormerPrimaryProbe formerPrimary;
-    private final UnreachableServers unreachable = new UnreachableServers();
     private Optional<Processes.Stat> process = Optional.empty();
 
     SidecarProcess(String name, Path directory, OsAccount account, Waiting waiting, FormerPrimaryProbe formerPrimary) {
@@ -260,19 +259,14 @@ final class SidecarProcess {
      *
      * @throws IOException if its settings may have been left changed
      */
-    void closeUnreachableServers(Sidecar sidecar) throws IOException {
-        if (name.equals(Pgbouncer.OF_LEADER) && sidecar.reload() instanceof Reload.Console pooler) {
-            List<InetSocketAddress> lost;
-            try {
-                lost = unreachable.among(console(pooler).ask("SHOW SERVERS"));
-            } catch (IOException reportedByTheProbe) {
-                return;
-            }
-            if (!lost.isEmpty()) {
-                note(RELOADING);
-                StaleServerConnections.closeTo(lost, console(pooler), waiting);
-                note(sidecar.fingerprint());
-            }
+    void closeUnreachableServers(Sidecar sidecar, List<InetSocketAddress> silent) throws IOException {
+        if (sidecar.reload() instanceof Reload.Console pooler) {
+            note(RELOADING);
+            StaleServerConnections.closeAlsoToPrimary(
+                    console(pooler),
+                    waiting,
+                    address -> !silent.contains(address) || formerPrimary.isReachable(address));
+            note(sidecar.fingerprint());
         }
     }
 

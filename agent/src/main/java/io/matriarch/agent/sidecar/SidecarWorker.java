@@ -4,6 +4,7 @@ import io.matriarch.agent.sidecar.SidecarProcess.ProbeResult;
 import io.matriarch.agent.sidecar.Upkeep.Move;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +32,7 @@ final class SidecarWorker implements Runnable {
     private final Troubles troubles;
     private final LinkedBlockingQueue<Optional<Sidecar>> wishes = new LinkedBlockingQueue<>();
     private final Semaphore wakeups = new Semaphore(0);
+    private final AtomicReference<List<InetSocketAddress>> silentPeers = new AtomicReference<>(List.of());
     private Optional<Sidecar> wanted = Optional.empty();
     private volatile Upkeep upkeep;
     private volatile boolean suspended;
@@ -54,6 +57,11 @@ final class SidecarWorker implements Runnable {
     void want(Optional<Sidecar> sidecar) {
         wishes.add(sidecar);
         wakeups.release();
+    }
+
+    /** With its next probe, a pooler closes its connections to those of these addresses that answer no handshake. */
+    void suspect(List<InetSocketAddress> peers) {
+        silentPeers.set(peers);
     }
 
     /** While it is suspended it starts, stops and reloads nothing. */
@@ -167,7 +175,10 @@ final class SidecarWorker implements Runnable {
     /** A failure leads to a reload, which restores the settings. */
     private void closeUnreachableServers(Sidecar running) {
         try {
-            process.closeUnreachableServers(running);
+            var silent = silentPeers.getAndSet(List.of());
+            if (!silent.isEmpty()) {
+                process.closeUnreachableServers(running, silent);
+            }
         } catch (IOException failure) {
             upkeep = upkeep.failed("%s: %s".formatted(name, failure.getMessage()), ticker.nanos());
         }

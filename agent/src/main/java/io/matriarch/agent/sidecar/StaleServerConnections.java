@@ -67,9 +67,10 @@ final class StaleServerConnections {
         new StaleServerConnections(console, waiting, probe::isReachable, true).closeAll();
     }
 
-    /** The same at any time, for addresses that are known to be unreachable. */
-    static void closeTo(List<InetSocketAddress> lost, PoolerConsole console, Waiting waiting) throws IOException {
-        new StaleServerConnections(console, waiting, address -> !lost.contains(address), false).closeAll();
+    /** The same at any time, as in a partition that leads to no failover. */
+    static void closeAlsoToPrimary(PoolerConsole console, Waiting waiting, Predicate<InetSocketAddress> reachable)
+            throws IOException {
+        new StaleServerConnections(console, waiting, reachable, false).closeAll();
     }
 
     private void closeAll() throws IOException {

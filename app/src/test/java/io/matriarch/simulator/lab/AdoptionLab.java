@@ -98,14 +98,17 @@ final class AdoptionLab implements AutoCloseable {
     /** Gives the hosts PgBouncer 1.24 of Debian 13, whichever is installed. To be called before the build. */
     void useNewPgbouncer() throws IOException, InterruptedException {
         var directory = "/var/cache/matriarch-pgbouncer";
-        var install = new ProcessBuilder("../scripts/debian-13-program", "/usr/sbin/pgbouncer", directory)
-                .redirectErrorStream(true)
-                .start();
-        var output = new String(install.getInputStream().readAllBytes(), UTF_8);
-        if (install.waitFor() != 0) {
+        install("../scripts/debian-13-program", "/usr/sbin/pgbouncer", directory);
+        sshdSettings = "SetEnv PATH=%s/bin:/usr/local/bin:/usr/bin:/bin\n".formatted(directory);
+    }
+
+    /** Runs a download, which may take as long as the test's own timeout. */
+    static void install(String... command) throws IOException, InterruptedException {
+        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        var output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        if (process.waitFor() != 0) {
             throw new IOException(output);
         }
-        sshdSettings = "SetEnv PATH=%s/bin:/usr/local/bin:/usr/bin:/bin\n".formatted(directory);
     }
 
     /** Pulls the host's cable, or plugs it in again. */

@@ -31,7 +31,7 @@ final class DrainSystemIT {
         site.apply(site.group(
                 "",
                 "pg_role: replica",
-                "pgbackrest_enabled: false, pg_parameters: { shared_buffers: 64MB, max_connections: 200 }"));
+                "pg_rpo: 0, pgbackrest_enabled: false, pg_parameters: { shared_buffers: 64MB, max_connections: 200 }"));
         assertThat(site.sql("create table writes (client text); grant all on writes to app"))
                 .isEmpty();
 

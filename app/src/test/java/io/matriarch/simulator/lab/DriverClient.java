@@ -21,6 +21,8 @@ record DriverClient(AdoptionLab lab, String name, Runnable stop) {
 
     static final List<String> DRIVERS = List.of("pgJDBC", "psycopg", "libpq", "node-postgres");
 
+    private static final String PSYCOPG = "/var/cache/matriarch-psycopg";
+
     /** Every tenth transaction lasts 1.5 s. */
     private static final String SLEEP = "pg_sleep(case when random() < 0.1 then 1.5 else 0 end)";
 
@@ -63,6 +65,30 @@ record DriverClient(AdoptionLab lab, String name, Runnable stop) {
             })();
             """;
 
+    /** The clients run in the lab's directory, so Node.js finds its driver there. */
+    static void install(AdoptionLab lab) throws IOException, InterruptedException {
+        AdoptionLab.install(
+                "npm",
+                "install",
+                "--no-audit",
+                "--ignore-scripts",
+                "--prefix",
+                lab.files().root().toString(),
+                "pg@8.16.3");
+        if (!Files.exists(Path.of(PSYCOPG, "bin/python"))) {
+            AdoptionLab.install(
+                    "micromamba",
+                    "create",
+                    "-qy",
+                    "-p",
+                    PSYCOPG,
+                    "--override-channels",
+                    "-c",
+                    "conda-forge",
+                    "psycopg>=3.2");
+        }
+    }
+
     static DriverClient start(AdoptionLab lab, String driver, List<String> hosts, int port) {
         var name = "%s-%d-%s".formatted(driver, port, hosts.getFirst());
         var sql = (port == 5433 ? "insert into writes " : "") + "select $1::text from " + SLEEP;
@@ -94,7 +120,7 @@ record DriverClient(AdoptionLab lab, String name, Runnable stop) {
                     name);
         } else {
             command = List.of(
-                    "/usr/bin/python3", "-c", PYTHON, driver, conninfo(hosts, port, settings(driver)), sql, name);
+                    PSYCOPG + "/bin/python", "-c", PYTHON, driver, conninfo(hosts, port, settings(driver)), sql, name);
         }
         var process = lab.start(name, command);
         return new DriverClient(lab, name, () -> process.end(Duration.ZERO));

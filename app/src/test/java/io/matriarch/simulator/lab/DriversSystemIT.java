@@ -2,7 +2,6 @@ package io.matriarch.simulator.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.Programs;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,16 +81,7 @@ final class DriversSystemIT {
 
     private void build() throws Exception {
         lab.useNewPgbouncer();
-        // The clients run in that directory, so Node.js finds the driver there.
-        Programs.output(List.of(
-                "npm",
-                "install",
-                "--silent",
-                "--no-audit",
-                "--ignore-scripts",
-                "--prefix",
-                lab.files().root().toString(),
-                "pg@8.16.3"));
+        DriverClient.install(lab);
         lab.build("", List.of(1, 2, 3, 4, 5, 6));
         Site.moveAway(lab, net, "n4", "n5", "n6");
         east.apply((east.group("", "pg_role: replica", VARS)

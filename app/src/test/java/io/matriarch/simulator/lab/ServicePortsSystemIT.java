@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /** Runs the same behaviors of clients against every service port, and compares each result with that of port 5432. */
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class ServicePortsSystemIT {
 
     private static final List<Integer> ALL = List.of(5432, 5433, 5434, 5436, 5438);

@@ -25,7 +25,7 @@ public final class DrainWorker {
 
     private static final Logger LOG = LoggerFactory.getLogger(DrainWorker.class);
     private static final Duration ANSWER = Duration.ofSeconds(1);
-    private static final Duration WHILE_HELD = Duration.ofMillis(5);
+    private static final Duration WHILE_HELD = Duration.ofMillis(10);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
 
     /**
@@ -126,7 +126,7 @@ public final class DrainWorker {
             tries.advance(
                     new DrainTries.Sample(sql.ask(ANSWER, OpenTransaction::all).toOptional(), pooled), now);
             publish(run, tries.phase(), tries.awaited(), tries.holds());
-            waiting.pause().pause(tries.holds() ? WHILE_HELD : BETWEEN_LOOKS);
+            waiting.pause().pause(tries.holds() && pooled.orElse(0) == 0 ? WHILE_HELD : BETWEEN_LOOKS);
         }
         sql.hangUp();
         while (isWanted(run)) {
