@@ -10,10 +10,6 @@ import io.matriarch.agent.sidecar.SidecarKeeper;
 import io.matriarch.agent.sidecar.Situation;
 import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.id.InstanceId;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Everything around PostgreSQL on this node, which follows from what the agent knows. Never holds the agent up. */
@@ -51,7 +47,6 @@ record Around(
                     state.serverAwayAt(nowNanos),
                     state.isToRest(),
                     clients.target()));
-            sidecars.considerSuccessor(successor(state));
         }
         config.settings()
                 .around()
@@ -76,13 +71,5 @@ record Around(
         return state.pledge().isToLead()
                 && state.leader().isEmpty()
                 && !state.server().isDown();
-    }
-
-    private static Optional<InstanceId> successor(AgentState state) {
-        return state.pledge().assignment().orElse(null) instanceof Assignment.Follow follow
-                        && !follow.leaderReady()
-                        && state.server().isDown()
-                ? Member.of(follow.leader(), state.config().members()).map(Member::instance)
-                : Optional.empty();
     }
 }

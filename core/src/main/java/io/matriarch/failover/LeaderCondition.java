@@ -199,7 +199,12 @@ public sealed interface LeaderCondition {
         return state.instance(leader.instance())
                 .flatMap(instance -> instance.task())
                 .filter(task -> task.kind() == TaskKind.RESTART)
-                .map(task -> state.terminationDecided(task.operation(), true).orElse(task.startedAt()))
+                .map(task -> state.terminationDecided(task.operation(), true)
+                        // A failure during the drain does not get the time of a restart again.
+                        .filter(sent -> state.suspicion()
+                                .filter(failure -> !failure.since().isAfter(sent))
+                                .isEmpty())
+                        .orElse(task.startedAt()))
                 .map(sent -> sent.isAfter(seen.startedAt()) ? sent : seen.startedAt())
                 .filter(since -> now.isBefore(since.plus(timings.restart())))
                 .isPresent();

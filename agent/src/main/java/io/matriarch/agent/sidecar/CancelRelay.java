@@ -4,11 +4,13 @@ import io.matriarch.agent.postgres.OsAccount;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Sends each cancel request that HAProxy hands over to all members. HAProxy does not know which one has the session, and the others ignore
  * the request.
  */
-record CancelRelay(Path directory, OsAccount account, Supplier<Situation> situation) {
+record CancelRelay(Path directory, OsAccount account, Supplier<Situation> situation, boolean poolersArePeers) {
 
     /** In the directory of the instance. */
     static final String SOCKET = "cancel.sock";
@@ -36,6 +38,7 @@ record CancelRelay(Path directory, OsAccount account, Supplier<Situation> situat
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int CONNECT_MILLIS = 1_000;
     private static final int LONGEST_PROXY_LINE = 107;
+    private static final int PEER_ID_OFFSET = 9;
     private static final int SHORTEST_REQUEST_BYTES = 16;
 
     /** With the longest key of protocol 3.2. */
@@ -68,13 +71,27 @@ record CancelRelay(Path directory, OsAccount account, Supplier<Situation> situat
             if (length >= SHORTEST_REQUEST_BYTES && length <= LONGEST_REQUEST_BYTES) {
                 var request = ByteBuffer.allocate(length).putInt(length).array();
                 in.readFully(request, Integer.BYTES, length - Integer.BYTES);
-                await(Haproxy.serversBehind(situation.get(), port).stream()
+                await(recipients(request, port).stream()
                         .map(server -> Thread.startVirtualThread(() -> send(request, server)))
                         .toList());
             }
         } catch (IOException | NumberFormatException incomplete) {
             // HAProxy's health check sends no request.
         }
+    }
+
+    /** Peers would each pass their copy on, and a late one can cancel the next query. Their keys name the pooler that has the session. */
+    private List<InetSocketAddress> recipients(byte[] request, int servicePort) {
+        var now = situation.get();
+        var peerId = ByteBuffer.wrap(request).order(ByteOrder.LITTLE_ENDIAN).getShort(PEER_ID_OFFSET);
+        var owner = now.config().members().stream()
+                .filter(member -> poolersArePeers && Pgbouncer.peerId(member.instance()) == peerId)
+                .map(member -> InetAddress.ofLiteral(member.address().value()))
+                .findFirst();
+        return Haproxy.serversBehind(now, servicePort).stream()
+                .filter(server -> server.getPort() == now.config().settings().port()
+                        || owner.map(server.getAddress()::equals).orElse(true))
+                .toList();
     }
 
     /** Reads the line {@code PROXY TCP4 source destination source-port destination-port}. */

@@ -227,6 +227,7 @@ final class Haproxy {
         section(
                 "backend " + CANCEL,
                 "mode tcp",
+                "timeout server 10s",
                 "server agent unix@../%s send-proxy maxconn 32 check inter 10s downinter 1s rise 1 fall 1"
                         .formatted(CancelRelay.SOCKET));
         return String.join("\n", lines) + "\n";

@@ -48,6 +48,7 @@ final class Pgbouncer {
 
     static final int MAX_CLIENTS = 20_000;
 
+    private static final int MAX_PEER_ID = 16_383;
     private static final DatabaseName MAINTENANCE = new DatabaseName("postgres");
     /** Who belongs to one of these may see the statistics of PostgreSQL, and so those of its pooler. */
     private static final List<RoleName> WATCHERS = List.of(new RoleName("pg_monitor"), new RoleName("dbrole_admin"));
@@ -67,7 +68,7 @@ final class Pgbouncer {
         return of(situation, false);
     }
 
-    /** @param preparedStatements whether the installed version has {@code max_prepared_statements} */
+    /** @param preparedStatements whether the installed version has {@code max_prepared_statements}, and so peers too */
     static List<Sidecar> of(Situation situation, boolean preparedStatements) {
         return situation
                 .config()
@@ -133,7 +134,7 @@ final class Pgbouncer {
         settings.putAll(site.isPresent() ? tls.towardsOtherSite() : tls.settings(server));
         var connection = site.map(other -> connection(other.address().value(), other.port()))
                 .or(() -> server.flatMap(this::connection));
-        files.put(CONFIGURATION, configuration(connection, hop, settings));
+        files.put(CONFIGURATION, configuration(connection, hop, settings) + peers(port));
         files.put("users.txt", users());
         var leads = server.equals(situation.leader());
         files.put(
@@ -187,6 +188,27 @@ final class Pgbouncer {
         lines.add("[pgbouncer]");
         settings.forEach((name, value) -> lines.add(name + " = " + value));
         return String.join("\n", lines) + "\n";
+    }
+
+    /** Peers pass cancel requests on to each other, also the encrypted ones that HAProxy cannot hand to {@link CancelRelay}. */
+    private String peers(int port) {
+        var config = situation.config();
+        if (!preparedStatements
+                || config.members().stream()
+                        .anyMatch(member -> member.instance().seq() >= MAX_PEER_ID)) {
+            return "";
+        }
+        return config.members().stream()
+                .map(member -> "%d = %s\n"
+                        .formatted(
+                                peerId(member.instance()),
+                                connection(member.address().value(), port)))
+                .collect(Collectors.joining("", "peer_id = %d\n[peers]\n".formatted(peerId(config.instance())), ""));
+    }
+
+    /** A {@code pg_seq} can be 0, which would turn peering off. */
+    static int peerId(InstanceId member) {
+        return member.seq() + 1;
     }
 
     /** The declared ones, and the one that every server has. */

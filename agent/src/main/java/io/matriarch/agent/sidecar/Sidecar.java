@@ -136,11 +136,7 @@ public record Sidecar(
 
     /** The same before it has been told anything. */
     Sidecar untold() {
-        return withOrders(List.of());
-    }
-
-    Sidecar withOrders(List<String> next) {
-        return new Sidecar(name, debianPackage, command, files, check, reload, probe, next);
+        return new Sidecar(name, debianPackage, command, files, check, reload, probe, List.of());
     }
 
     /** Variables of its environment. */

@@ -5,7 +5,6 @@ import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.server.PoolerVersion;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.PoolMode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -45,7 +44,6 @@ public final class SidecarKeeper implements AutoCloseable {
     private List<Sidecar> directed = List.of();
     private boolean readOnly;
     private boolean draining;
-    private Optional<InstanceId> successor = Optional.empty();
 
     /**
      * @param directory of the instance; each sidecar has one of its own in there
@@ -79,7 +77,12 @@ public final class SidecarKeeper implements AutoCloseable {
             threads.add(Thread.ofVirtual().name("service probe").start(() -> probe.run(this::current, troubles)));
             threads.add(Thread.ofVirtual()
                     .name("cancel relay")
-                    .start(new CancelRelay(directory, account, this::current)::run));
+                    .start(new CancelRelay(
+                            directory,
+                            account,
+                            this::current,
+                            pooler.filter(PoolerVersion::tracksPreparedStatements)
+                                    .isPresent())::run));
         }
         if (next.betweenLeaders() && situation.filter(Situation::betweenLeaders).isEmpty()) {
             Pgbouncer.ofRemotePrimary(next).ifPresent(formerPrimary::start);
@@ -92,9 +95,7 @@ public final class SidecarKeeper implements AutoCloseable {
 
     private void direct(Situation next) {
         var wanted = new TreeMap<String, Sidecar>();
-        directed = wanted(next).stream()
-                .map(sidecar -> preparedForSuccessor(sidecar, next))
-                .toList();
+        directed = wanted(next);
         directed.forEach(sidecar -> wanted.put(sidecar.name(), sidecar));
         wanted.keySet().forEach(this::worker);
         workers.forEach((name, worker) -> {
@@ -130,28 +131,6 @@ public final class SidecarKeeper implements AutoCloseable {
 
     private synchronized void suspect(List<InetSocketAddress> peers) {
         Optional.ofNullable(workers.get(Pgbouncer.OF_LEADER)).ifPresent(worker -> worker.suspect(peers));
-    }
-
-    /** Names the member that is being promoted while the local server is down, or none. */
-    public synchronized void considerSuccessor(Optional<InstanceId> next) {
-        if (!successor.equals(next)) {
-            successor = next;
-            situation.ifPresent(this::direct);
-        }
-    }
-
-    /** The pooler that holds the primary's clients is reconfigured during the promotion, so that only RESUME is left after it. */
-    private Sidecar preparedForSuccessor(Sidecar sidecar, Situation now) {
-        if (successor.isEmpty()
-                || !sidecar.name().equals(Pgbouncer.OF_LEADER)
-                || !sidecar.orders().contains("PAUSE")) {
-            return sidecar;
-        }
-        return wanted(new Situation(now.config(), successor, false, now.serverAway(), false)).stream()
-                .filter(next -> next.name().equals(sidecar.name()))
-                .findFirst()
-                .orElseThrow()
-                .withOrders(sidecar.orders());
     }
 
     private Situation withDrain(Situation now) {

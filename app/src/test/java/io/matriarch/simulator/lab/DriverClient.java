@@ -1,6 +1,7 @@
 package io.matriarch.simulator.lab;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.matriarch.installation.Programs;
 import io.matriarch.installation.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -124,6 +125,28 @@ record DriverClient(AdoptionLab lab, String name, Runnable stop) {
         }
         var process = lab.start(name, command);
         return new DriverClient(lab, name, () -> process.end(Duration.ZERO));
+    }
+
+    /** How many of six queries were cancelled: four by requests over TLS, and two by plain ones. */
+    static String cancel(AdoptionLab lab, int port) {
+        var script = """
+                import sys, threading, psycopg
+                assert psycopg.capabilities.has_cancel_safe()
+                connection, cancelled = psycopg.connect(sys.argv[1], autocommit=True), 0
+                for turn in range(6):
+                    threading.Timer(0.5, connection.cancel_safe if turn < 4 else connection.cancel).start()
+                    try:
+                        connection.execute("select pg_sleep(3)")
+                    except psycopg.errors.QueryCanceled:
+                        cancelled += 1
+                print(cancelled)
+                """;
+        return Programs.output(List.of(
+                        PSYCOPG + "/bin/python",
+                        "-c",
+                        script,
+                        conninfo(List.of(lab.address(1)), port, "sslmode=require")))
+                .strip();
     }
 
     static String conninfo(List<String> hosts, int port, String settings) {

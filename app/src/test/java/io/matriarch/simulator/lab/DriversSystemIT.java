@@ -49,6 +49,7 @@ final class DriversSystemIT {
             }
         }
         awaitEveryClient("start");
+        results.assertThat(DriverClient.cancel(lab, 5434)).isEqualTo("6");
 
         during("switchover", true, () -> east.run("switchover", east.name()));
         during("rolling restart", true, () -> east.run("restart", east.name(), "--rolling"));

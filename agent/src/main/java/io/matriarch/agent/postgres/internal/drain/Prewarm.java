@@ -32,7 +32,8 @@ public record Prewarm(Home home, ServerSettings settings, Waiting waiting, Boole
 
     /** The transaction is rolled back, so the function is never seen, and nothing waits for a standby. */
     private static final String SETUP = """
-            SET LOCAL statement_timeout = %d; SET LOCAL session_replication_role = replica;
+            SET LOCAL statement_timeout = %1$d; SET LOCAL idle_in_transaction_session_timeout = %1$d;
+            SET LOCAL session_replication_role = replica;
             CREATE FUNCTION pg_temp.buffers() RETURNS SETOF record AS '$libdir/pg_buffercache', 'pg_buffercache_pages' LANGUAGE C""";
 
     /** Neighbors among 16 blocks are read together. Since that includes the gaps, the total is limited to twice the shared buffers. */
