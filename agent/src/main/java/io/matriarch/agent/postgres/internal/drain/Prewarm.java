@@ -30,12 +30,6 @@ public record Prewarm(Home home, ServerSettings settings, Waiting waiting, Boole
     private static final Logger LOG = LoggerFactory.getLogger(Prewarm.class);
     private static final int RANGES_AT_ONCE = 512;
 
-    /** The transaction is rolled back, so the function is never seen, and nothing waits for a standby. */
-    private static final String SETUP = """
-            SET LOCAL statement_timeout = %1$d; SET LOCAL idle_in_transaction_session_timeout = %1$d;
-            SET LOCAL session_replication_role = replica;
-            CREATE FUNCTION pg_temp.buffers() RETURNS SETOF record AS '$libdir/pg_buffercache', 'pg_buffercache_pages' LANGUAGE C""";
-
     /** Neighbors among 16 blocks are read together. Since that includes the gaps, the total is limited to twice the shared buffers. */
     private static final String RANGES = """
             WITH ranges AS (
@@ -65,7 +59,11 @@ public record Prewarm(Home home, ServerSettings settings, Waiting waiting, Boole
             connection.setAutoCommit(false);
             try (var target = new Sql(() -> Sql.Target.replicator(home, settings, server), waiting.ticker());
                     var statement = connection.createStatement()) {
-                statement.execute(SETUP.formatted(limit.toMillis()));
+                // The transaction is rolled back, so the function is never seen, and nothing waits for a standby.
+                statement.execute("""
+            SET LOCAL statement_timeout = %1$d; SET LOCAL idle_in_transaction_session_timeout = %1$d;
+            SET LOCAL session_replication_role = replica;
+            CREATE FUNCTION pg_temp.buffers() RETURNS SETOF record AS '$libdir/pg_buffercache', 'pg_buffercache_pages' LANGUAGE C""".formatted(limit.toMillis()));
                 // The driver would load a plain query's result whole.
                 statement.execute("DECLARE hot NO SCROLL CURSOR FOR " + RANGES);
                 return readAll(statement, target, deadline);
