@@ -54,7 +54,7 @@ record DriverClient(AdoptionLab lab, String name, Runnable stop) {
     private static final String NODE = """
             require('net').setDefaultAutoSelectFamily(true); // the default from Node.js 20 on
             const [port, text, name] = process.argv.slice(1);
-            const pool = new (require('pg').Pool)({ host: 'db', port, database: 'postgres', user: 'app', password: 'app-secret', %s });
+            const pool = new (require('pg').Pool)({ host: 'db', port, database: 'postgres', user: 'app', password: 'app-secret', $SETTINGS });
             pool.on('error', error => console.log('error 0', error.message));
             (async () => {
               for (;;) {
@@ -115,7 +115,7 @@ record DriverClient(AdoptionLab lab, String name, Runnable stop) {
                     "-c",
                     "mount --bind \"$0\" /etc/hosts && exec node -e \"$@\"",
                     names.toString(),
-                    NODE.formatted(settings(driver)),
+                    NODE.replace("$SETTINGS", settings(driver)),
                     String.valueOf(port),
                     sql,
                     name);
