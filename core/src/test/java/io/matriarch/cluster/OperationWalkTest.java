@@ -76,6 +76,7 @@ final class OperationWalkTest {
                 new ClusterCommand.Backup(BackupType.FULL),
                 new ClusterCommand.Restore(Optional.empty(), Restoration.to(new RecoveryTarget.EndOfWal())),
                 new ClusterCommand.Rotate(),
+                new ClusterCommand.WithoutTermination(new ClusterCommand.Restart(instance(1))),
                 new ClusterCommand.Site(new SiteRequest.Demote(false, false), false),
                 new ClusterCommand.StartJob(new SideJob.Drill(false, 1, List.of()), Optional.of(instance(2)), false),
                 UPGRADE,

@@ -77,8 +77,8 @@ public record NamedSetting<T>(
                     : between(Duration.ZERO, Duration.ofMinutes(2)).apply(text));
     public static final NamedSetting<List<String>> POOLER_IGNORED = declare(
             "pgbouncer_ignore_param",
-            "",
-            "Startup parameters that PgBouncer ignores instead of refusing the login, besides `extra_float_digits`.",
+            "extra_float_digits",
+            "Startup parameters that PgBouncer ignores instead of refusing the login. The default is always among them.",
             "a list of parameter names, such as [ search_path, options ]",
             text -> matching("[\\w., ]{0,1000}")
                     .apply(text)

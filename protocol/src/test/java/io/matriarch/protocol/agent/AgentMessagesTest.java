@@ -21,6 +21,7 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.catalog.CatalogOrder;
+import io.matriarch.protocol.internal.drain.DrainOrder;
 import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -74,6 +75,8 @@ class AgentMessagesTest {
                         new ToAgent.Confirm(APPEAL.withdraw(), List.of(FIRST)),
                         new ToAgent.RequestReport(),
                         new ToAgent.Reload(),
+                        new ToAgent.Drain(new DrainOrder(
+                                new OperationId("op-1"), Optional.of(InstanceId.parse("pg-test-2")), true)),
                         new ToAgent.Cancel(new OperationId("op-1")),
                         new ToAgent.Replied(3, RestReply.of(RestReply.Status.REFUSED, "paused")),
                         new ToAgent.Upgrade(new UpgradeMessage.Fetch(OPERATION, FIRST, 7)),
