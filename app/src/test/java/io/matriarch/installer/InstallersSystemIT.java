@@ -170,12 +170,12 @@ final class InstallersSystemIT {
         lab.startOrchestrator();
         lab.matriarch("adopt", "--patroni", url, "--out", "cluster.yml").orThrow();
         assertThat(lab.read("cluster.yml")).doesNotContain("secret", "PRIVATE KEY", "resolve before");
-        assertThat(lab.read("cluster.yml"))
-                .containsPattern("pgbouncer_ignore_param: .?extra_float_digits, search_path");
     }
 
     private void adopt(String scheme) throws IOException {
         writeInventory("%s://%s.12:8008".formatted(scheme, SUBNET));
+        assertThat(lab.read("cluster.yml"))
+                .containsPattern("pgbouncer_ignore_param: .?extra_float_digits, search_path");
         assertThat(lab.prepare("cluster.yml")).contains("nothing was changed");
         if (scheme.equals("https")) {
             Files.writeString(lab.file("moved.yml"), lab.read("cluster.yml").replace("/service", "/elsewhere"));
