@@ -45,9 +45,7 @@ final class Slips {
         return List.of(
                 new Slip(new ClusterCommand.Restart(nobody), "no-such-instance"),
                 new Slip(new ClusterCommand.RemoveInstance(nobody, true), "no-such-instance"),
-                new Slip(
-                        new ClusterCommand.WithoutTermination(new ClusterCommand.Switchover(Optional.of(nobody))),
-                        "no-such-instance"),
+                new Slip(new ClusterCommand.Switchover(Optional.of(nobody)), "no-such-instance"),
                 new Slip(new ClusterCommand.Failover(Optional.of(nobody), true), "no-such-instance"),
                 new Slip(new ClusterCommand.Switchover(Optional.of(leader)), "already-leader"),
                 new Slip(new ClusterCommand.Resume(), "nothing-to-do"),
