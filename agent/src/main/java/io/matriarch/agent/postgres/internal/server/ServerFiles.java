@@ -101,7 +101,11 @@ public final class ServerFiles {
     public void touch(Path file) throws IOException {
         if (!Files.exists(file)) {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            account.own(file);
+            try {
+                account.own(file);
+            } catch (NoSuchFileException consumed) {
+                // PostgreSQL removes a promote file, and renames an archive status, as soon as it sees one.
+            }
         }
     }
 
