@@ -94,6 +94,11 @@ final class MajorUpgradeSystemIT {
         assertFails(cluster.upgrade("--to", "18"), "feed (logical)", "--drop-slots");
         cluster.sql(primary, "select pg_drop_replication_slot('feed')");
 
+        var report = cluster.start(follower, 15, "psql", "-c", "select pg_sleep(600)");
+        assertFails(cluster.upgrade("--to", "18", "--no-terminate"), "--no-terminate was given", "(psql, since");
+        assertThat(report.isAlive()).isTrue();
+        cluster.sql(follower, "select pg_terminate_backend(pid) from pg_stat_activity where wait_event = 'PgSleep'");
+
         assertThat(primary.ask("select pg_postmaster_start_time()")).contains(started);
         assertBackOn15();
     }

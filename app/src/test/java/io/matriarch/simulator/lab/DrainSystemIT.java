@@ -73,6 +73,9 @@ final class DrainSystemIT {
                     () -> site.run("switchover", site.name(), "--dry-run").contains("(export, since"));
             assertThat(site.run("restart", site.name(), "--rolling", "--dry-run"))
                     .contains("(export, since");
+            var inventory = lab.files().inventory();
+            lab.files().write(inventory, AdoptionLab.read(inventory).replace("64MB", "80MB"));
+            assertThat(site.run("apply", inventory.toString(), "--dry-run")).contains("(export, since");
 
             var command = threads.submit(() -> lab.matriarch("switchover", site.name(), "--no-terminate"));
             lab.await(

@@ -54,11 +54,11 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
         if (allowsStop()) {
             return stop;
         }
-        if (report().isPresent() && clients().isEmpty()) {
-            return abort.apply("--no-terminate needs an orchestrator, and an agent of its release on " + instance);
-        }
-        if (!isIn(Phase.OVERDUE)) {
+        if (isWaiting()) {
             return List.of();
+        }
+        if (clients().isEmpty()) {
+            return abort.apply("--no-terminate needs an orchestrator, and an agent of its release on " + instance);
         }
         return isTerminationForbidden()
                 ? abort.apply("--no-terminate was given, and transactions on %s have not ended: %s"
@@ -67,6 +67,13 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
                                 Stream.of(new TerminationDecided(operation, true, transactions(), context.now())),
                                 stop.stream())
                         .toList();
+    }
+
+    /** Whether its outcome is still open. */
+    public boolean isWaiting() {
+        return !allowsStop()
+                && !isIn(Phase.OVERDUE)
+                && (report().isEmpty() || clients().isPresent());
     }
 
     public boolean allowsStop() {

@@ -14,6 +14,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,13 +42,18 @@ public final class DrainWarnings {
     /** @param events those that start the operation */
     public static List<String> of(DecisionContext before, List<ClusterEvent> events) {
         return before.members(id -> events.stream().anyMatch(event -> stops(before.state(), event, id))).stream()
-                .flatMap(id -> new Drain(before, PLANNED, id).warning().stream())
+                .flatMap(id -> beforeStopOf(before, id).stream())
                 .toList();
+    }
+
+    public static Optional<String> beforeStopOf(DecisionContext before, InstanceId id) {
+        return new Drain(before, PLANNED, id).warning();
     }
 
     private static boolean stops(ClusterState before, ClusterEvent event, InstanceId id) {
         return switch (event) {
-            case SwitchoverStarted _, MajorUpgradeStarted _ -> before.isLedBy(id);
+            case SwitchoverStarted _ -> before.isLedBy(id);
+            case MajorUpgradeStarted _ -> true;
             case SiteSwitchAdvanced site -> site.step().phase() == SiteSwitch.Phase.CHECKPOINT && before.isLedBy(id);
             case InstanceTaskStarted task ->
                 task.kind() == TaskKind.RESTART && task.instance().equals(id);

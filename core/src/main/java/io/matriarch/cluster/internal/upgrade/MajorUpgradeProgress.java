@@ -166,13 +166,29 @@ public final class MajorUpgradeProgress {
         if (!obstacles.isEmpty()) {
             return isDue() ? refuse(String.join("; ", obstacles)) : List.of();
         }
-        return new Drain(context(), upgrade.operation(), plan.primary())
-                .then(
-                        List.of(move(UpgradePhase.STOPPING)
-                                .inNextEpoch(seen)
-                                .hold(List.of(plan.primary()))
-                                .at(now, "pausing the pooler and shutting down " + plan.primary())),
-                        this::refuse);
+        var drains = drains(context(), upgrade);
+        if (drains.stream().anyMatch(Drain::isWaiting)) {
+            return List.of();
+        }
+        List<ClusterEvent> events = List.of(move(UpgradePhase.STOPPING)
+                .inNextEpoch(seen)
+                .hold(List.of(plan.primary()))
+                .at(now, "pausing the pooler and shutting down " + plan.primary()));
+        for (var drain : drains) {
+            events = drain.then(events, this::refuse);
+        }
+        return events;
+    }
+
+    /** The standbys drain first, so that writers are not held for a reader. */
+    static List<Drain> drains(DecisionContext context, MajorUpgrade upgrade) {
+        var all = context.state().instances().keySet().stream()
+                .map(id -> new Drain(context, upgrade.operation(), id))
+                .toList();
+        var standbys = all.stream()
+                .filter(drain -> !context.state().isLedBy(drain.instance()))
+                .toList();
+        return standbys.stream().anyMatch(Drain::isWaiting) ? standbys : all;
     }
 
     /** The drain of that instance, once the upgrade waits for nothing else to go offline. */
@@ -181,10 +197,13 @@ public final class MajorUpgradeProgress {
                 .majorUpgrade()
                 .filter(upgrade -> upgrade.phase() == UpgradePhase.REHEARSING
                         && !upgrade.plan().dryRun()
-                        && upgrade.result(id, UpgradeStep.REHEARSE).isPresent()
+                        && upgrade.result(upgrade.plan().primary(), UpgradeStep.REHEARSE)
+                                .isPresent()
                         && MajorUpgradeDecider.obstacles(context.state(), context.seen(), context.now())
                                 .isEmpty())
-                .map(upgrade -> new Drain(context, upgrade.operation(), id));
+                .flatMap(upgrade -> drains(context, upgrade).stream()
+                        .filter(drain -> drain.instance().equals(id))
+                        .findFirst());
     }
 
     private List<ClusterEvent> refuse(String why) {

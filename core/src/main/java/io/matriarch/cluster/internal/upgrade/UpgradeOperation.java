@@ -90,7 +90,10 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
             case CHECKING -> ending(orders("the checks"), MajorUpgradeProgress.CHECK_TIMEOUT, "it is refused");
             case REHEARSING ->
                 upgrade.orders().isEmpty()
-                        ? new Drain(context, id(), leader)
+                        ? MajorUpgradeProgress.drains(context, upgrade).stream()
+                                .filter(Drain::isWaiting)
+                                .findFirst()
+                                .orElseGet(() -> new Drain(context, id(), leader))
                                 .shownIn(ending(
                                         "a healthy and idle cluster",
                                         MajorUpgradeProgress.READY_TIMEOUT,

@@ -5,8 +5,10 @@ import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.catalog.CatalogDecisions;
 import io.matriarch.cluster.internal.catalog.CatalogPlans;
+import io.matriarch.cluster.internal.drain.DrainWarnings;
 import io.matriarch.dcs.internal.EtcdChanges;
 import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.handover.HandoverFailure;
@@ -37,6 +39,7 @@ import io.matriarch.inventory.InventoryError;
 import io.matriarch.inventory.InventoryNotice;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
+import io.matriarch.inventory.PlanStep;
 import io.matriarch.inventory.SecretSource;
 import io.matriarch.inventory.internal.HostLookup;
 import io.matriarch.inventory.internal.discard.ApplyDestructions;
@@ -249,6 +252,25 @@ public final class ApplyResource {
         return states;
     }
 
+    private ApplyPlan withAwaitedSessions(ApplyPlan plan, List<ClusterView> views) {
+        var steps = new ArrayList<PlanStep>();
+        for (var step : plan.steps()) {
+            steps.add(step);
+            if (step instanceof PlanStep.Restart restart) {
+                var view = views.stream()
+                        .filter(one -> one.state().name().equals(step.cluster()))
+                        .findFirst()
+                        .orElseThrow();
+                var context = DecisionContext.of(view, clock.instant());
+                restart.instances()
+                        .forEach(id -> DrainWarnings.beforeStopOf(context, id)
+                                .ifPresent(
+                                        warning -> steps.add(new PlanStep.Drift(id, "before its restart " + warning))));
+            }
+        }
+        return new ApplyPlan(steps);
+    }
+
     private Draft draft(
             Inventory inventory,
             List<ClusterView> views,
@@ -276,7 +298,7 @@ public final class ApplyResource {
                 }));
                 yield new Draft(
                         inventory,
-                        planned.plan(),
+                        withAwaitedSessions(planned.plan(), views),
                         destructions(planned.plan(), inventory, current, drifts),
                         changed,
                         unheeded,
