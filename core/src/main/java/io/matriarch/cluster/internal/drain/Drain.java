@@ -54,11 +54,11 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
         if (allowsStop()) {
             return stop;
         }
-        if (isWaiting()) {
-            return List.of();
-        }
-        if (clients().isEmpty()) {
+        if (report().isPresent() && clients().isEmpty()) {
             return abort.apply("--no-terminate needs an orchestrator, and an agent of its release on " + instance);
+        }
+        if (!isIn(Phase.OVERDUE)) {
+            return List.of();
         }
         return isTerminationForbidden()
                 ? abort.apply("--no-terminate was given, and transactions on %s have not ended: %s"
@@ -67,13 +67,6 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
                                 Stream.of(new TerminationDecided(operation, true, transactions(), context.now())),
                                 stop.stream())
                         .toList();
-    }
-
-    /** Whether its outcome is still open. */
-    public boolean isWaiting() {
-        return !allowsStop()
-                && !isIn(Phase.OVERDUE)
-                && (report().isEmpty() || clients().isPresent());
     }
 
     public boolean allowsStop() {
@@ -192,7 +185,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     }
 
     /** The steps of a rollout have its prohibition, except for a switchover that flees a fault. */
-    private boolean isTerminationForbidden() {
+    boolean isTerminationForbidden() {
         return isDecided(operation, false)
                 || context.state()
                         .rollout()
@@ -208,7 +201,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
         return clients().flatMap(clients -> clients.phaseOf(operation)).equals(Optional.of(phase));
     }
 
-    private List<String> transactions() {
+    List<String> transactions() {
         return clients().map(ClientsReport::transactions).orElse(List.of());
     }
 

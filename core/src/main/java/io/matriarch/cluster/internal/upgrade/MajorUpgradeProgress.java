@@ -6,6 +6,7 @@ import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.cluster.internal.common.MemberNames;
 import io.matriarch.cluster.internal.drain.Drain;
+import io.matriarch.cluster.internal.drain.StandbyReaders;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
@@ -166,29 +167,13 @@ public final class MajorUpgradeProgress {
         if (!obstacles.isEmpty()) {
             return isDue() ? refuse(String.join("; ", obstacles)) : List.of();
         }
-        var drains = drains(context(), upgrade);
-        if (drains.stream().anyMatch(Drain::isWaiting)) {
-            return List.of();
-        }
-        List<ClusterEvent> events = List.of(move(UpgradePhase.STOPPING)
-                .inNextEpoch(seen)
-                .hold(List.of(plan.primary()))
-                .at(now, "pausing the pooler and shutting down " + plan.primary()));
-        for (var drain : drains) {
-            events = drain.then(events, this::refuse);
-        }
-        return events;
-    }
-
-    /** The standbys drain first, so that writers are not held for a reader. */
-    static List<Drain> drains(DecisionContext context, MajorUpgrade upgrade) {
-        var all = context.state().instances().keySet().stream()
-                .map(id -> new Drain(context, upgrade.operation(), id))
-                .toList();
-        var standbys = all.stream()
-                .filter(drain -> !context.state().isLedBy(drain.instance()))
-                .toList();
-        return standbys.stream().anyMatch(Drain::isWaiting) ? standbys : all;
+        return new StandbyReaders(new Drain(context(), upgrade.operation(), plan.primary()), upgrade.since())
+                .then(
+                        List.of(move(UpgradePhase.STOPPING)
+                                .inNextEpoch(seen)
+                                .hold(List.of(plan.primary()))
+                                .at(now, "pausing the pooler and shutting down " + plan.primary())),
+                        this::refuse);
     }
 
     /** The drain of that instance, once the upgrade waits for nothing else to go offline. */
@@ -197,13 +182,12 @@ public final class MajorUpgradeProgress {
                 .majorUpgrade()
                 .filter(upgrade -> upgrade.phase() == UpgradePhase.REHEARSING
                         && !upgrade.plan().dryRun()
-                        && upgrade.result(upgrade.plan().primary(), UpgradeStep.REHEARSE)
-                                .isPresent()
+                        && upgrade.result(id, UpgradeStep.REHEARSE).isPresent()
                         && MajorUpgradeDecider.obstacles(context.state(), context.seen(), context.now())
                                 .isEmpty())
-                .flatMap(upgrade -> drains(context, upgrade).stream()
-                        .filter(drain -> drain.instance().equals(id))
-                        .findFirst());
+                .map(upgrade -> new StandbyReaders(new Drain(context, upgrade.operation(), id), upgrade.since()))
+                .filter(readers -> !readers.areAwaited())
+                .map(StandbyReaders::ofPrimary);
     }
 
     private List<ClusterEvent> refuse(String why) {

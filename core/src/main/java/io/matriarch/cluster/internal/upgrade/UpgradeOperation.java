@@ -11,6 +11,7 @@ import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.cluster.internal.common.MemberNames;
 import io.matriarch.cluster.internal.drain.Drain;
+import io.matriarch.cluster.internal.drain.StandbyReaders;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -90,10 +91,7 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
             case CHECKING -> ending(orders("the checks"), MajorUpgradeProgress.CHECK_TIMEOUT, "it is refused");
             case REHEARSING ->
                 upgrade.orders().isEmpty()
-                        ? MajorUpgradeProgress.drains(context, upgrade).stream()
-                                .filter(Drain::isWaiting)
-                                .findFirst()
-                                .orElseGet(() -> new Drain(context, id(), leader))
+                        ? new StandbyReaders(new Drain(context, id(), leader), upgrade.since())
                                 .shownIn(ending(
                                         "a healthy and idle cluster",
                                         MajorUpgradeProgress.READY_TIMEOUT,
