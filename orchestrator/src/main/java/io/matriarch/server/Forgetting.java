@@ -2,6 +2,7 @@ package io.matriarch.server;
 
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.persistence.audit.EventLog;
+import io.matriarch.persistence.audit.ReplayIndex;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
@@ -75,7 +76,8 @@ final class Forgetting implements AutoCloseable {
             }
             if (sweep) {
                 unused.sweep(cluster -> states.computeIfAbsent(
-                        cluster, _ -> log.at(cluster, Long.MAX_VALUE).state()));
+                        cluster,
+                        _ -> new ReplayIndex(log).at(cluster, Long.MAX_VALUE).state()));
             }
         } catch (ExecutionException | TimeoutException | RuntimeException later) {
             LOG.debug("secret cleanup of removed clusters is incomplete", later);
@@ -86,7 +88,7 @@ final class Forgetting implements AutoCloseable {
         if (log.read(cluster, seenTo.getOrDefault(cluster, 0L) + 1, 1).isEmpty()) {
             return;
         }
-        var last = log.at(cluster, Long.MAX_VALUE);
+        var last = new ReplayIndex(log).at(cluster, Long.MAX_VALUE);
         if (last.state().leftNothing()) {
             secrets.forget(cluster, last.sequence());
             LOG.info("deleted the secrets of {}, which was removed with its data", cluster);

@@ -7,6 +7,7 @@ import io.matriarch.persistence.serialization.JournalCodec;
 import io.matriarch.persistence.serialization.JournalSerializer;
 import io.matriarch.persistence.serialization.UnreadablePayloadException;
 import io.matriarch.protocol.id.ClusterName;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 
@@ -25,8 +27,17 @@ public final class JdbcEventLog implements EventLog {
     /** Events that are held in memory at once while states are folded. */
     private static final int PAGE = 500;
 
-    private static final String CLUSTERS =
-            "SELECT DISTINCT \"persistence_id\" FROM \"event_journal\" WHERE \"persistence_id\" LIKE ?";
+    /** Each name takes one look into the primary key; DISTINCT would read every event. */
+    private static final String IDS_IN_POSTGRESQL = """
+            WITH RECURSIVE ids (id) AS (
+                SELECT min("persistence_id") FROM "event_journal"
+                UNION ALL
+                SELECT (SELECT min("persistence_id") FROM "event_journal" WHERE "persistence_id" > id) FROM ids WHERE id IS NOT NULL)
+            SELECT id FROM ids WHERE id IS NOT NULL""";
+
+    /** With "greater than", H2 steps through all equal keys. */
+    private static final String NEXT_ID_IN_H2 =
+            "SELECT \"persistence_id\" FROM \"event_journal\" WHERE \"persistence_id\" >= ? ORDER BY \"persistence_id\", \"sequence_number\" LIMIT 1";
 
     private static final String END = "SELECT max(\"ordering\") FROM \"event_journal\"";
 
@@ -51,18 +62,45 @@ public final class JdbcEventLog implements EventLog {
 
     @Override
     public SortedSet<ClusterName> clusters() {
-        return transactions.run("read the clusters of the journal", connection -> {
-            try (var statement = connection.prepareStatement(CLUSTERS)) {
-                statement.setString(1, PersistenceIds.CLUSTER_PREFIX + "%");
-                var clusters = new TreeSet<ClusterName>();
-                try (var rows = statement.executeQuery()) {
-                    while (rows.next()) {
-                        clusters.add(PersistenceIds.cluster(rows.getString(1)));
+        return transactions
+                .run(
+                        "read the clusters of the journal",
+                        connection -> connection
+                                        .getMetaData()
+                                        .getDatabaseProductName()
+                                        .equals("H2")
+                                ? idsInH2(connection)
+                                : idsInPostgresql(connection))
+                .stream()
+                .filter(id -> id.startsWith(PersistenceIds.CLUSTER_PREFIX))
+                .map(PersistenceIds::cluster)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static List<String> idsInH2(Connection connection) throws SQLException {
+        var ids = new ArrayList<String>();
+        try (var statement = connection.prepareStatement(NEXT_ID_IN_H2)) {
+            while (true) {
+                statement.setString(1, ids.isEmpty() ? "" : ids.getLast() + " ");
+                try (var row = statement.executeQuery()) {
+                    if (!row.next()) {
+                        return ids;
                     }
+                    ids.add(row.getString(1));
                 }
-                return clusters;
             }
-        });
+        }
+    }
+
+    private static List<String> idsInPostgresql(Connection connection) throws SQLException {
+        var ids = new ArrayList<String>();
+        try (var statement = connection.prepareStatement(IDS_IN_POSTGRESQL);
+                var rows = statement.executeQuery()) {
+            while (rows.next()) {
+                ids.add(rows.getString(1));
+            }
+        }
+        return ids;
     }
 
     /** A number that changes when events are written. One that is committed after a later one may leave it as it is. */

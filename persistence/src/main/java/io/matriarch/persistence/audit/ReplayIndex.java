@@ -16,6 +16,9 @@ public final class ReplayIndex {
 
     private static final int USUAL_STRIDE = 1_000;
 
+    /** Beyond so many states, those of the other clusters are forgotten. */
+    private static final int MOST_STATES = 2_000;
+
     private final EventLog log;
     private final int stride;
     private final SnapshotReplay snapshots;
@@ -80,6 +83,9 @@ public final class ReplayIndex {
                     .min(Comparator.naturalOrder())
                     .orElseThrow();
             known.add(new Stretch(earliest, Replay.upTo(start, entries.iterator(), Long.MAX_VALUE)));
+        }
+        if (stretches.values().stream().mapToInt(List::size).sum() > MOST_STATES) {
+            stretches.clear();
         }
         if (!known.isEmpty()) {
             stretches.merge(cluster, known, (one, other) -> one.size() > other.size() ? one : other);

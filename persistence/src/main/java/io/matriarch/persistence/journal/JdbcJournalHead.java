@@ -14,8 +14,11 @@ import org.slf4j.LoggerFactory;
 public final class JdbcJournalHead implements JournalHead {
 
     private static final Logger log = LoggerFactory.getLogger(JdbcJournalHead.class);
+
+    /** For MAX with a condition, H2 reads all events of the cluster. */
     private static final String HIGHEST =
-            "SELECT MAX(\"sequence_number\") FROM \"event_journal\" WHERE \"persistence_id\" = ?";
+            "SELECT \"sequence_number\" FROM \"event_journal\" WHERE \"persistence_id\" = ?"
+                    + " ORDER BY \"persistence_id\" DESC, \"sequence_number\" DESC LIMIT 1";
 
     private static final long TURN_TIMEOUT_SECONDS = 5;
 
@@ -62,7 +65,7 @@ public final class JdbcJournalHead implements JournalHead {
                 try (var statement = connection.prepareStatement(HIGHEST)) {
                     statement.setString(1, persistenceId);
                     try (var rows = statement.executeQuery()) {
-                        // NULL, which is read as 0, where there are no rows to take the highest of.
+
                         return rows.next() ? rows.getLong(1) : 0L;
                     }
                 }

@@ -57,7 +57,7 @@ public final class Journal {
 
     /** What a cluster has become by its last event; blocks. */
     public EventLog.StateAt last(ClusterName cluster) {
-        return log.at(cluster, Long.MAX_VALUE);
+        return new ReplayIndex(log).at(cluster, Long.MAX_VALUE);
     }
 
     /** Fails with a {@link Rejection} unless the cluster has, or had, events. */
