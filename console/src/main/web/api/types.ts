@@ -580,6 +580,8 @@ export interface Recovery {
   backups: StoredBackup[];
   /** The hosts and repositories that could not be read. */
   problems: string[];
+  /** How many older backups a repository has that are not listed; absent if none. */
+  omitted?: number;
 }
 
 /** The options of a release; both are false by default. */

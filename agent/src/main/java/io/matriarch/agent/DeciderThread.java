@@ -36,7 +36,7 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
     private final AgentConfig config;
     private final EtcdCaller etcd;
     private final Ticker ticker;
-    private final InstantSource clock;
+    private final SteadyClock clock;
     private final Consumer<Input> inputs;
     /** Touched on {@link #thread} only. */
     private Optional<DeciderLoop> loop = Optional.empty();
@@ -143,6 +143,8 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
 
     @Override
     public void acquired(String why) {
+        // No time is kept from one term to the next.
+        clock.jump(clock.gap());
         LOG.warn("no orchestrator holds the decider key, and {}: this agent decides", why);
     }
 

@@ -41,13 +41,15 @@ final class IntegrityLink {
     void hear(Input input) {
         if (input instanceof Input.Received(var _, ToAgent.Jobs(var orders))) {
             work.order(orders);
-        } else if (input instanceof Input.Received(var channel, ToAgent.ReadCatalog(var question, var archivesFirst))) {
+        } else if (input
+                instanceof
+                Input.Received(var channel, ToAgent.ReadCatalog(var question, var archivesFirst, var query))) {
             Thread.ofVirtual()
                     .name("catalog")
                     .start(() -> send.accept(
                             channel,
                             new FromAgent.CatalogRead(
-                                    question, work.catalog(ServerSettings.of(config), archivesFirst))));
+                                    question, work.catalog(ServerSettings.of(config), archivesFirst, query))));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.clock.HostAge;
 import io.matriarch.cluster.internal.site.SiteStatus;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
@@ -36,7 +37,8 @@ public record LiveInputs(
         Optional<List<String>> conditions,
         Optional<SortedMap<InstanceId, DiskReport>> disks,
         Optional<SiteStatus> site,
-        Optional<SortedMap<InstanceId, ClientsReport>> clients) {
+        Optional<SortedMap<InstanceId, ClientsReport>> clients,
+        Optional<SortedMap<InstanceId, HostAge>> ages) {
 
     public LiveInputs {
         replication = List.copyOf(replication);
@@ -51,7 +53,7 @@ public record LiveInputs(
             Optional<List<String>> conditions,
             Optional<SortedMap<InstanceId, DiskReport>> disks,
             Optional<SiteStatus> site) {
-        this(at, observed, replication, refusal, conditions, disks, site, Optional.empty());
+        this(at, observed, replication, refusal, conditions, disks, site, Optional.empty(), Optional.empty());
     }
 
     /** Without conditions and disks. */
@@ -68,6 +70,8 @@ public record LiveInputs(
         seen.nodes()
                 .forEach((id, node) ->
                         node.word().flatMap(AgentReport::clients).ifPresent(report -> clients.put(id, report)));
+        var ages = new TreeMap<InstanceId, HostAge>();
+        seen.nodes().forEach((id, node) -> HostAge.of(node).ifPresent(age -> ages.put(id, age)));
         return new LiveInputs(
                 now,
                 RecordedObservations.of(state, seen, true),
@@ -82,7 +86,8 @@ public record LiveInputs(
                         .toList()),
                 Optional.of(disks),
                 SiteStatus.of(DecisionContext.preview(state, seen, now)),
-                Optional.of(clients));
+                Optional.of(clients),
+                Optional.of(ages));
     }
 
     private static Stream<String> conditionsOf(AgentReport report) {

@@ -45,6 +45,18 @@ public final class SteadyClock implements InstantSource {
         return last;
     }
 
+    /** How far the wall clock is ahead. It is read twice, because the process can be paused within a reading. */
+    public Duration gap() {
+        var first = Duration.between(instant(), below.instant());
+        var second = Duration.between(instant(), below.instant());
+        return first.abs().compareTo(second.abs()) < 0 ? first : second;
+    }
+
+    /** The caller has to move all times that it has kept by as much. */
+    public void jump(Duration by) {
+        last = last.plus(by);
+    }
+
     /** The last time that it has told. Reading this does not move the clock. */
     Instant last() {
         return last;

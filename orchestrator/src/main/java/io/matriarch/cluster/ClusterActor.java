@@ -20,6 +20,7 @@ import akka.persistence.typed.javadsl.ReplyEffect;
 import akka.persistence.typed.javadsl.SignalHandler;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.BackupCalendar;
+import io.matriarch.cluster.internal.clock.ClockWatch;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.drain.DrainWarnings;
 import io.matriarch.cluster.internal.etcd.EtcdMoveDriver;
@@ -49,7 +50,9 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.RestoreQuery;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.clock.RecordedTimes;
 import io.matriarch.story.EventNarrator;
 import io.matriarch.story.EventSentences;
 import java.time.Duration;
@@ -99,8 +102,13 @@ public final class ClusterActor
     }
 
     /** Say what the backup repositories of one host hold. */
-    public record ReadCatalog(InstanceId instance, boolean archivesFirst, ActorRef<Catalog> replyTo)
-            implements Message {}
+    public record ReadCatalog(
+            InstanceId instance, boolean archivesFirst, ActorRef<Catalog> replyTo, Optional<RestoreQuery> query)
+            implements Message {
+        public ReadCatalog(InstanceId instance, boolean archivesFirst, ActorRef<Catalog> replyTo) {
+            this(instance, archivesFirst, replyTo, Optional.empty());
+        }
+    }
 
     /** @param life in which it was heard: what waited while the actor recovered is no news */
     private record Heard(NodeNews news, long life) implements Message {}
@@ -157,7 +165,8 @@ public final class ClusterActor
     private Optional<DeciderKey> deciderKey = Optional.empty();
     private java.time.Instant askedAt = java.time.Instant.MIN;
     private long caughtUpTo;
-    private final OwnStall stall = new OwnStall();
+    private ClockWatch clockWatch;
+    private OwnStall stall = new OwnStall();
     private Duration tickEvery = TICK_EVERY;
     private BackupCalendar calendar = BackupCalendar.from(java.time.Instant.MIN);
 
@@ -176,6 +185,7 @@ public final class ClusterActor
         this.surroundings = surroundings;
         this.clock = new SteadyClock(surroundings.clock(), surroundings.ticker());
         this.seen = Observations.none(clock.instant());
+        this.clockWatch = new ClockWatch(ClusterState.unknown(name));
         this.crew = crew();
         this.handovers = new HandoverDriver(surroundings.handovers(), inActor());
         this.etcdMoves = new EtcdMoveDriver(inActor());
@@ -266,7 +276,8 @@ public final class ClusterActor
 
     private void onRecovered(ClusterState state) {
         // Another orchestrator's clock may have been ahead of ours.
-        clock.isAfter(state.lastStepAt());
+        clock.isAfter(RecordedTimes.latest(state));
+        clockWatch = new ClockWatch(state);
         begin();
         if (state.lifecycle() != Lifecycle.UNKNOWN) {
             log().info(
@@ -349,11 +360,34 @@ public final class ClusterActor
         return Effect().noReply();
     }
 
+    /** Sets the clock, and moves or forgets every time that is kept outside the state. The drivers are idle. */
+    private void jump(Duration by) {
+        clock.jump(by);
+        seen = RecordedTimes.shifted(Observations.class, seen, by);
+        calendar = calendar.afterCorrection(by);
+        stall = new OwnStall();
+        askedAt = java.time.Instant.MIN;
+        handovers = new HandoverDriver(surroundings.handovers(), inActor());
+        etcdMoves = new EtcdMoveDriver(inActor());
+        courier = new SiteCourier(others, inActor());
+    }
+
     /** What the calendar orders is decided on as if an operator had, once nothing else is under way. */
     private ReplyEffect<ClusterEvent, ClusterState> onTick(ClusterState state) {
         var now = clock.instant();
         if (!isBehindItsNews() && ClusterCondition.isCalm(state) && mayReact(state)) {
-            var due = calendar.advance(new DecisionContext(state, seen, now, surroundings.ids()));
+            var decision = new DecisionContext(state, seen, now, surroundings.ids());
+            var correction = clockWatch.correction(decision, clock.gap());
+            if (correction.isPresent()) {
+                return Effect()
+                        .persist(correction.get())
+                        .thenRun((ClusterState next) -> {
+                            jump(correction.get().by());
+                            onPersisted(List.of(correction.get()));
+                        })
+                        .thenNoReply();
+            }
+            var due = calendar.advance(decision);
             calendar = due.next();
             if (!due.events().isEmpty()) {
                 return Effect()
@@ -366,6 +400,9 @@ public final class ClusterActor
     }
 
     private ReplyEffect<ClusterEvent, ClusterState> onExecute(ClusterState state, Execute execute) {
+        if (state.lifecycle() == Lifecycle.UNKNOWN && clock.gap().abs().compareTo(ClockWatch.NOTICEABLE) > 0) {
+            jump(clock.gap());
+        }
         var now = clock.instant();
         var refusal =
                 deciderKey.flatMap(key -> key.refusal(state, lastSequenceNumber(context), seen, execute.command()));
@@ -559,7 +596,7 @@ public final class ClusterActor
 
     /** A leader change that agents began is taken up like one found in the journal after a restart. */
     private void onImported(ClusterState state, List<ClusterEvent> events) {
-        clock.isAfter(state.lastStepAt());
+        clock.isAfter(RecordedTimes.latest(state));
         seen = seen.restarted(clock.instant());
         onPersisted(events);
     }

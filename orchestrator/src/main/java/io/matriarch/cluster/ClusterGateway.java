@@ -6,6 +6,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.RestoreQuery;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,11 @@ public interface ClusterGateway {
      */
     default CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst) {
         return CompletableFuture.completedStage(Catalog.unknown("this gateway does not read repositories"));
+    }
+
+    /** The same for one restore. */
+    default CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
+        return catalog(instance, archivesFirst);
     }
 
     /** All managed clusters, by name; fails when one does not answer. */

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.catalog.CatalogRelay;
+import io.matriarch.cluster.internal.clock.ClockWatch;
 import io.matriarch.cluster.internal.common.Relays;
 import io.matriarch.cluster.internal.drain.DrainRelay;
 import io.matriarch.cluster.internal.job.JobRelay;
@@ -127,7 +128,7 @@ final class Crew {
                     .flatMap(word -> word.postgres().parameters())
                     .filter(parameters -> !parameters.isOf(profile.settings()))
                     .isPresent();
-            if (hasOther && !now.isBefore(last.plus(REMIND_AFTER))) {
+            if (hasOther && ClockWatch.isDueAgain(last, REMIND_AFTER, now)) {
                 reminded.put(id, now);
                 tell(id, new NodeSupervisor.Configure(profile));
             }
@@ -338,7 +339,7 @@ final class Crew {
 
     void readCatalog(ClusterActor.ReadCatalog read) {
         if (supervises(read.instance())) {
-            tell(read.instance(), new NodeSupervisor.ReadCatalog(read.archivesFirst(), read.replyTo()));
+            tell(read.instance(), new NodeSupervisor.ReadCatalog(read.archivesFirst(), read.replyTo(), read.query()));
         } else {
             read.replyTo().tell(Catalog.unknown("it has no agent"));
         }

@@ -84,6 +84,7 @@ public final class RiskAssessment {
         findings.addAll(BackupRisk.of(view, live.at()));
         var integrity = new IntegrityRisk(state, RecordedObservations.restore(live.observed()), live.at());
         findings.addAll(integrity.findings());
+        live.ages().ifPresent(ages -> findings.addAll(AgeRisk.of(primary, ages)));
         live.disks().ifPresent(disks -> findings.addAll(DiskRisk.of(state.settings(), disks)));
         live.site().flatMap(site -> SiteRisk.of(state.name(), site)).ifPresent(findings::add);
         findings.sort(Comparator.comparing(finding -> !finding.prevents()));

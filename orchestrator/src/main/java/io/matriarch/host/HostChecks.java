@@ -10,11 +10,13 @@ import io.matriarch.host.internal.survey.NodeLayout;
 import io.matriarch.host.internal.survey.Program;
 import io.matriarch.host.internal.survey.Sidecar;
 import io.matriarch.host.internal.survey.SurveyedHost;
+import io.matriarch.protocol.internal.TestedVersions;
 import io.matriarch.protocol.internal.backup.BackrestVersion;
 import io.matriarch.protocol.spec.BackupSpec;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -36,6 +38,7 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
             findings.addAll(failedUnits());
             findings.addAll(backrest());
             findings.addAll(versions());
+            findings.addAll(untestedPostgres());
             findings.addAll(selinux());
         }
         findings.addAll(ports());
@@ -118,6 +121,20 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
                 .toList();
     }
 
+    /** Without pg_version, a new cluster gets the newest that is installed. */
+    private List<Finding> untestedPostgres() {
+        return host.spec().instances().stream()
+                .flatMap(instance -> instance
+                        .settings()
+                        .majorVersion()
+                        .or(() -> facts().postgresVersions().stream().max(Comparator.naturalOrder()))
+                        .stream())
+                .distinct()
+                .flatMap(major -> TestedVersions.warningOfPostgres(major).stream())
+                .map(what -> warning("postgresql", what, "declare a tested version as pg_version"))
+                .toList();
+    }
+
     private List<Finding> selinux() {
         if (!facts().has("host", "selinux")) {
             return List.of();
@@ -146,6 +163,8 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
         return version.obstacle(backups)
                 .map(why -> error("pgbackrest", why, remedy))
                 .or(() -> version.limitation(backups).map(what -> warning("pgbackrest", what, remedy)))
+                .or(() -> TestedVersions.warningOf(version)
+                        .map(what -> warning("pgbackrest", what, "prove it with matriarch drill")))
                 .orElse(ok("pgbackrest", "version " + version));
     }
 

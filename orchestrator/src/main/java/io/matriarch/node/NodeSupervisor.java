@@ -22,6 +22,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.RestoreQuery;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.text.Amounts;
@@ -97,7 +98,12 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     }
 
     /** Ask the agent what its backup repositories hold. */
-    public record ReadCatalog(boolean archivesFirst, ActorRef<Catalog> replyTo) implements Command {}
+    public record ReadCatalog(boolean archivesFirst, ActorRef<Catalog> replyTo, Optional<RestoreQuery> query)
+            implements Command {
+        public ReadCatalog(boolean archivesFirst, ActorRef<Catalog> replyTo) {
+            this(archivesFirst, replyTo, Optional.empty());
+        }
+    }
 
     /** Say this now and once; dropped while there is no link, unless it cancels a task. */
     public record Relay(ToAgent message) implements Command {}
@@ -255,8 +261,8 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
                 var wanted = Optional.of(drops).filter(some -> !some.isEmpty());
                 ask(drifts, replyTo, number -> new ToAgent.FindDrift(number, wanted));
             }
-            case ReadCatalog(var archivesFirst, var replyTo) ->
-                ask(catalogs, replyTo, number -> new ToAgent.ReadCatalog(number, archivesFirst));
+            case ReadCatalog(var archivesFirst, var replyTo, var query) ->
+                ask(catalogs, replyTo, number -> new ToAgent.ReadCatalog(number, archivesFirst, query));
             case Relay(ToAgent.Cancel cancel) -> onCancel(cancel);
             case Relay(var message) -> sendWhenAttached(message);
             case Fence() -> onFence();

@@ -35,6 +35,7 @@ import org.slf4j.helpers.NOPLogger;
 final class SshSession implements AutoCloseable {
 
     private static final int UPLOAD_CHUNK_BYTES = 32 * 1024;
+    private static final Duration UPLOAD_STALL = Duration.ofMinutes(2);
 
     /** Whatever sshj would log comes as an exception too, and is told once, in our words. */
     static final LoggerFactory SILENCE = new LoggerFactory() {
@@ -237,7 +238,7 @@ final class SshSession implements AutoCloseable {
         });
     }
 
-    /** Copies a file, which may take as long as it needs; {@code sent} hears how many bytes are under way. Without SFTP, which cannot sudo. */
+    /** Copies a file, which may take as long as it advances; {@code sent} hears how many bytes are under way. Without SFTP, which cannot sudo. */
     void upload(Path local, String remote, LongConsumer sent) throws SshFailure {
         var what = "uploading to " + remote + " on " + route.endpoint();
         try (var session = client.startSession();
@@ -248,12 +249,19 @@ final class SshSession implements AutoCloseable {
                 var chunk = new byte[UPLOAD_CHUNK_BYTES];
                 var total = 0L;
                 for (var read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-                    out.write(chunk, 0, read);
+                    var length = read;
+                    within(UPLOAD_STALL, what, () -> {
+                        out.write(chunk, 0, length);
+                        return length;
+                    });
                     total += read;
                     sent.accept(total);
                 }
                 // sshj's close() drops the last packet if the host's window is closed; flush() waits.
-                out.flush();
+                within(UPLOAD_STALL, what, () -> {
+                    out.flush();
+                    return 0;
+                });
             }
             running.join(settings.callPatience().toMillis(), TimeUnit.MILLISECONDS);
             if (!Integer.valueOf(0).equals(running.getExitStatus())) {

@@ -11,6 +11,7 @@ import io.matriarch.protocol.event.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogChanged;
 import io.matriarch.protocol.event.CatalogRepaired;
+import io.matriarch.protocol.event.ClockCorrected;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -146,6 +147,9 @@ public final class EventSentences {
             case CatalogChangeAbandoned e -> CatalogSentences.of(e);
             case EtcdMoveAdvanced e ->
                 "%s waits for %s".formatted(e.move().title(), e.move().waitsFor());
+            case ClockCorrected e ->
+                "the orchestrator's clock was set %s by %s"
+                        .formatted(e.by().isNegative() ? "back" : "forward", Amounts.duration(e.by().abs()));
             case TerminationDecided e
             when e.allowed() && e.transactions().isEmpty() -> "the drain is over, and the restart begins";
             case TerminationDecided e ->
@@ -297,7 +301,7 @@ public final class EventSentences {
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _ -> List.of();
             case SiteSwitchAdvanced _, SiteSwitchEnded _, SiteRoleChanged _ -> List.of();
             case JobStarted _, PageDamageChanged _, SystemRestored _, ArchiveGapFound _ -> List.of();
-            case EtcdMoveAdvanced _, EtcdMoveEnded _, TerminationDecided _ -> List.of();
+            case EtcdMoveAdvanced _, EtcdMoveEnded _, TerminationDecided _, ClockCorrected _ -> List.of();
             case CatalogChangeOrdered _, CatalogChangeAbandoned _, CatalogRepaired _ -> List.of();
             case CatalogChanged e -> CatalogSentences.details(e);
             case BranchOpened e -> IntegritySentences.details(e.result());

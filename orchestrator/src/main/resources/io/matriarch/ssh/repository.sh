@@ -10,9 +10,10 @@ trap 'rm -rf "$scratch"' EXIT
 trap 'exit 1' HUP INT PIPE TERM
 cd "$scratch" && cat >config || exit
 
-backrest() {
+backrest() { streamed "$@" >output; }
+streamed() {
     timeout 15 pgbackrest --config="$scratch/config" --io-timeout=3 --log-level-console=off --log-level-stderr=error \
-        --log-level-file=off --no-log-timestamp "$@" >output 2>errors
+        --log-level-file=off --no-log-timestamp "$@" 2>errors
 }
 # Later versions print an error in the options to stdout.
 fail() { # EXIT_CODE
@@ -52,16 +53,27 @@ else
     done
 fi
 
-backrest --stanza="$stanza" --output=json info || fail $?
-# With a wrong passphrase, the message quotes random bytes.
-printf 'info %s\n' "$(tr -cd ' -~' <output | sed 's/"backup":\[.*\],"cipher"/"cipher"/')"
-! grep -q '"code":99' output || exit 0
-
-# LABEL,END,DAMAGED for each backup. The keys of the JSON are sorted.
-printf 'backups %s\n' "$(grep -Eo '"error":true|"label":"[^"]*"|"stop":[0-9]+' output | tr -d '"' | awk -F: '
-    $1 == "error" { damaged = 1 }
-    $1 == "label" { label = $2 }
-    $1 == "stop" { printf "%s,%s,%d ", label, $2, damaged; damaged = 0 }')"
+# backup.info grows with the square of a chain of backups, so it is read as a stream. "info" would load it whole.
+for copy in '' .copy; do
+    { streamed repo-get "backup/$stanza/backup.info$copy"; echo $? >code; } | tr , '\n' |
+        grep -aE '^db-system-id=|[FDI]=\{|^"backup-(error":true|timestamp-stop":)' >catalog
+    [ "$(cat code)" -ne 124 ] || fail 124
+    system=$(sed -n 's/^db-system-id=//p' catalog)
+    if [ "$system" ] || [ "$(cat code)" -eq 49 ]; then break; fi # 49: the store cannot be reached
+done
+if [ "$system" ]; then
+    printf 'info [{"db":[{"system-id":%s}]}]\n' "$system"
+    # LABEL,END,DAMAGED for each backup. The keys of the JSON are sorted.
+    printf 'backups %s\n' "$(awk -F '[=:]' '
+        /^[0-9]/ { label = $1; damaged = 0 }
+        /^"backup-error"/ { damaged = 1 }
+        /^"backup-timestamp-stop"/ { printf "%s,%s,%d ", label, $2, damaged }' catalog)"
+else
+    backrest --stanza="$stanza" --output=json info || fail $?
+    # With a wrong passphrase, the message quotes random bytes.
+    printf 'info %s\n' "$(tr -cd ' -~' <output)"
+    ! grep -q '"code":99' output || exit 0
+fi
 
 # A command checks only its own options. These two fail in any case, and with 27 or 31 to 37 because of an option.
 for command in backup archive-push; do

@@ -17,7 +17,7 @@ public interface DeciderHost {
     /** The monotonic clock. */
     Ticker ticker();
 
-    /** The time of day, from a clock that never jumps. */
+    /** The time of day, from a clock that never jumps within a term. */
     InstantSource clock();
 
     IdGenerator ids();

@@ -5,7 +5,6 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,12 +45,12 @@ public final class Certificate {
 
     /** Empty until it is made. */
     Optional<Pair> files() {
-        return Optional.of(new Pair(certificate, key)).filter(_ -> Files.exists(certificate));
+        return Optional.of(new Pair(certificate, key)).filter(_ -> isWhole());
     }
 
     /** Makes it, unless it is there. Where that fails PostgreSQL goes without. */
     void make(ServerSettings settings) throws IOException {
-        if (Files.exists(certificate)) {
+        if (isWhole()) {
             return;
         }
         var unfinished = certificate.resolveSibling("server.crt.new");
@@ -75,9 +74,16 @@ public final class Certificate {
                 "-out",
                 unfinished.toString());
         if (commands.run(words, PATIENCE) instanceof Ran.Exited exited && exited.succeeded()) {
+            ServerFiles.sync(key);
+            ServerFiles.sync(unfinished);
             files.rename(unfinished, certificate);
         } else {
             LOG.warn("TLS is unavailable to clients: openssl did not create a certificate");
         }
+    }
+
+    /** A loss of power can have emptied what an earlier version wrote. */
+    private boolean isWhole() {
+        return certificate.toFile().length() > 0 && key.toFile().length() > 0;
     }
 }

@@ -206,9 +206,13 @@ final class Installation {
         var rules = AccessRules.of(
                 settings, account.name(), role instanceof StartAs.Primary || role instanceof StartAs.PromotedAtStart);
         checkpointer.configured(waitsFor);
-        files.configure(
-                home.data().resolve("postgresql.conf"),
-                configuration.render(role) + GivenUpFile.include(home) + DiskOverrides.include(home, role));
+        var text = configuration.render(role) + GivenUpFile.include(home) + DiskOverrides.include(home, role);
+        if (delays) {
+            // Only this file says that the delay has begun. No promotion waits for it.
+            files.update(home.data().resolve("postgresql.conf"), text);
+        } else {
+            files.configure(home.data().resolve("postgresql.conf"), text);
+        }
         parameters.holds(List.copyOf(configuration.held(role).keySet()));
         files.configure(access(), hostBased(rules, settings));
         files.configure(

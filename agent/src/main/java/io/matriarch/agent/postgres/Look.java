@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres;
 import io.matriarch.agent.postgres.internal.drain.OpenTransaction;
 import io.matriarch.agent.postgres.internal.parameter.PendingParameters;
 import io.matriarch.agent.postgres.internal.server.ServerTls;
+import io.matriarch.agent.postgres.internal.wal.ReceiverSilence;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.Replay;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
@@ -15,6 +16,8 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.report.ServerAge;
+import io.matriarch.runtime.Ticker;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -52,9 +55,10 @@ final class Look {
                    current_setting('server_version_num')::int AS version,
                    CASE WHEN r.standby THEN
                        greatest(coalesce(w.received_tli,
-                                         (SELECT max(('x' || left(f.name, 8))::bit(32)::int) FROM pg_ls_waldir() f
-                                          JOIN pg_ls_waldir() h ON h.name = left(f.name, 8) || '.history' AND h.size > 0
-                                          WHERE f.name ~ '^[0-9A-F]{24}$')),
+                                         (SELECT max(CASE WHEN (pg_stat_file('pg_wal/' || t || '.history', true)).size > 0
+                                                          THEN ('x' || t)::bit(32)::int END)
+                                          FROM (SELECT DISTINCT left(name, 8) AS t FROM pg_ls_dir('pg_wal') name
+                                                WHERE octet_length(name) = 24 AND ltrim(name, '0123456789ABCDEF') = '') f)),
                                 (SELECT min_recovery_end_timeline FROM pg_control_recovery()),
                                 (SELECT timeline_id FROM pg_control_checkpoint()))
                    ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END AS timeline,
@@ -73,6 +77,8 @@ final class Look {
                         FROM pg_stat_activity WHERE backend_type = 'startup')
                    END AS startup,
                    extract(epoch FROM clock_timestamp() - w.last_msg_receipt_time) AS silence_seconds,
+                   w.last_msg_receipt_time::text AS received_at, (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS clock_millis,
+                   (SELECT max(greatest(age(datfrozenxid), mxid_age(datminmxid))) FROM pg_database WHERE datconnlimit <> -2) AS id_age,
                    current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
                    - clients.count AS connections, clients.long_transactions,
                    CASE WHEN r.standby THEN
@@ -95,6 +101,7 @@ final class Look {
     private static final String QUERY = "EXECUTE matriarch_standbys; EXECUTE matriarch_status";
 
     private final PendingParameters parameters;
+    private final ReceiverSilence silence = new ReceiverSilence(Ticker.system());
 
     /** The session that has the statements. Planning them takes the server longer than running them. */
     private Optional<Connection> prepared = Optional.empty();
@@ -113,6 +120,7 @@ final class Look {
                 statement.execute(PREPARE);
                 prepared = Optional.of(connection);
             }
+            silence.asking();
             statement.execute(QUERY);
             var standbys = new ArrayList<StandbyLink>();
             try (var result = statement.getResultSet()) {
@@ -166,7 +174,7 @@ final class Look {
             Optional<Replay> replay,
             Supplies supplies) {}
 
-    private static Row row(ResultSet result) throws SQLException {
+    private Row row(ResultSet result) throws SQLException {
         var standby = result.getBoolean("standby");
         var timeline = result.getInt("timeline");
         return new Row(
@@ -187,7 +195,9 @@ final class Look {
                         Optional.of(result.getInt("connections")),
                         Optional.empty(),
                         Optional.empty(),
-                        duration(result.getBigDecimal("behind_seconds"))));
+                        duration(result.getBigDecimal("behind_seconds")),
+                        Optional.empty(),
+                        Optional.of(new ServerAge(result.getLong("clock_millis"), result.getLong("id_age")))));
     }
 
     private static PostgresReport report(Row row, List<StandbyLink> standbys) {
@@ -207,11 +217,12 @@ final class Look {
                 row.replay());
     }
 
-    private static Upstream upstream(ResultSet result) throws SQLException {
+    private Upstream upstream(ResultSet result) throws SQLException {
+        var receivedAt = String.valueOf(result.getString("received_at"));
         return new Upstream(
                 address(result.getString("sender_host")),
                 "streaming".equals(result.getString("status")),
-                duration(result.getBigDecimal("silence_seconds")),
+                duration(result.getBigDecimal("silence_seconds")).map(told -> silence.bounded(receivedAt, told)),
                 lsn(result.getString("flushed_lsn")));
     }
 

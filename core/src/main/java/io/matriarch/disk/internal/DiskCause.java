@@ -15,7 +15,8 @@ public enum DiskCause {
     TEMPORARY("temporary files"),
     LOGS("logs"),
     QUARANTINE("quarantined WAL"),
-    OTHER("other files");
+    OTHER("other files"),
+    INODES("too few inodes; their share counts as the free space");
 
     private final String words;
 

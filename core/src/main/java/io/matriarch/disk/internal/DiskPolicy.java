@@ -239,6 +239,10 @@ public final class DiskPolicy {
     }
 
     private boolean mayRelease(Slot slot, Volume volume, Episode episode) {
+        // The few files that a slot retains are not worth its consumer.
+        if (volume.cause().equals(Optional.of(DiskCause.INODES))) {
+            return false;
+        }
         var goesLast = slot.synchronous() || isFilledByQueries(volume);
         // A standby's copy of a slot is inactive also while the original is in use.
         if (!slot.active() && !goesLast && input.role() == Role.PRIMARY) {

@@ -37,11 +37,16 @@ public record RestorePlan(InstanceId host, String repository, SystemArchive.Stor
 
     /** Whether its WAL ends before later WAL of the same timeline history. */
     public boolean endsInGap() {
-        return path.continuesAfter(reach().end());
+        return stored.unusable().isEmpty() && path.continuesAfter(reach().end());
     }
 
     public boolean isInFormerRepository() {
         return repository.startsWith("former-");
+    }
+
+    /** The journal of this cluster does not have the timelines of the other site. */
+    boolean isOfOtherSite() {
+        return repository.startsWith("peer-");
     }
 
     public boolean becomesConsistent() {
@@ -50,6 +55,9 @@ public record RestorePlan(InstanceId host, String repository, SystemArchive.Stor
 
     /** Why the backup is not chosen. */
     public Optional<String> problem() {
+        if (stored.unusable().isPresent()) {
+            return stored.unusable();
+        }
         if (!becomesConsistent()) {
             return Optional.of("WAL file %s, which makes it consistent, is missing".formatted(missing()));
         }

@@ -85,7 +85,14 @@ public record RestorePlanner(
                                     .formatted(label, named.getFirst().host().cluster()))
                     .orElse("there is no backup"));
         }
+        if (ours.stream().allMatch(plan -> plan.stored().unusable().isPresent())) {
+            return none("backup %s is unusable: %s"
+                    .formatted(
+                            ours.getLast().backup().label(),
+                            ours.getLast().problem().orElseThrow()));
+        }
         var earlier = ours.stream()
+                .filter(plan -> plan.stored().unusable().isEmpty())
                 .filter(plan -> endsBefore(plan.backup(), asked.target()))
                 .toList();
         if (earlier.isEmpty()) {
@@ -94,8 +101,9 @@ public record RestorePlanner(
                             asked.backup().map(" %s"::formatted).orElse(""),
                             asked.target().sentence()));
         }
+        var paths = new WalPaths();
         var plans = earlier.stream()
-                .flatMap(plan -> onTargetTimelines(plan, asked))
+                .flatMap(plan -> onTargetTimelines(plan, asked, paths))
                 .sorted(bestFirst(asked.target()))
                 .toList();
         if (plans.isEmpty()) {
@@ -128,9 +136,9 @@ public record RestorePlanner(
         };
     }
 
-    private Stream<RestorePlan> onTargetTimelines(RestorePlan own, Restoration asked) {
+    private Stream<RestorePlan> onTargetTimelines(RestorePlan own, Restoration asked, WalPaths paths) {
         var plans = timelines(own, asked).stream()
-                .map(timeline -> along(own, timeline))
+                .map(timeline -> paths.along(own, timeline))
                 .filter(plan -> plan.path().passes(own.stored()))
                 .toList();
         if (plans.isEmpty() || asked.target() instanceof RecoveryTarget.EndOfBackup) {
@@ -147,13 +155,9 @@ public record RestorePlanner(
                         : Collections.max(plans, Comparator.comparing(RestorePlan::end)));
     }
 
-    static RestorePlan along(RestorePlan plan, Timeline timeline) {
-        return new RestorePlan(plan.host(), plan.repository(), plan.stored(), WalPath.to(timeline, plan.archive()));
-    }
-
     /** The preferred one first. Unless the operator names a backup or a timeline, "the latest" never means an earlier timeline or repository. */
     private List<Timeline> timelines(RestorePlan own, Restoration asked) {
-        var meant = new TargetTimelines(own.archive(), log);
+        var meant = new TargetTimelines(own.archive(), own.isOfOtherSite() ? TimelineLog.NONE : log);
         var isNamed = asked.backup().isPresent();
         if (asked.timeline().isPresent()) {
             return asked

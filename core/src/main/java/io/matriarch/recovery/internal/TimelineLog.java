@@ -2,6 +2,7 @@ package io.matriarch.recovery.internal;
 
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.event.ClockCorrected;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.SystemRestored;
@@ -40,6 +41,12 @@ public record TimelineLog(List<Period> periods) {
         if (after.leader().isEmpty() || after.system().isEmpty()) {
             return NONE;
         }
+        if (event instanceof ClockCorrected corrected) {
+            return corrected
+                    .lastTrueTimeline()
+                    .map(last -> redated(last, corrected))
+                    .orElse(this);
+        }
         if (event instanceof SystemRestored) {
             return this;
         }
@@ -60,6 +67,20 @@ public record TimelineLog(List<Period> periods) {
                                 event.at(),
                                 sameSystem && !restored,
                                 after.leader().get().begins())))
+                .toList());
+    }
+
+    /** Moves the periods that the wrong clock has dated. One from an earlier process is only known not to lie in the future. */
+    private TimelineLog redated(int lastTrueTimeline, ClockCorrected corrected) {
+        return new TimelineLog(periods.stream()
+                .map(period -> {
+                    var isWrong = period.system().equals(periods.getLast().system())
+                            && period.timeline().value() > lastTrueTimeline;
+                    var since = isWrong || period.since().isAfter(corrected.at())
+                            ? period.since().plus(corrected.by())
+                            : period.since();
+                    return new Period(period.system(), period.timeline(), since, period.continues(), period.begins());
+                })
                 .toList());
     }
 

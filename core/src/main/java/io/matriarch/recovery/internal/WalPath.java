@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -28,24 +29,21 @@ public record WalPath(SystemArchive archive, List<Step> steps) {
     public record Reach(long end, Instant archivedAt) {}
 
     public static WalPath to(Timeline timeline, SystemArchive archive) {
+        var forks = new TreeMap<Timeline, SystemArchive.Fork>();
+        archive.forks().stream()
+                .filter(fork -> fork.parent().compareTo(fork.timeline()) < 0)
+                .forEach(fork -> forks.putIfAbsent(fork.timeline(), fork));
         var steps = new ArrayList<Step>();
         var current = timeline;
-        for (var fork = forkOf(archive, current); fork.isPresent(); fork = forkOf(archive, current)) {
+        for (var fork = forks.get(current); fork != null; fork = forks.get(current)) {
             // A recovery that ends before its target timeline begins still names that one as its parent.
-            if (steps.isEmpty() || steps.getFirst().begin().isAtLeast(fork.get().at())) {
-                steps.addFirst(new Step(current, fork.get().at()));
+            if (steps.isEmpty() || steps.getFirst().begin().isAtLeast(fork.at())) {
+                steps.addFirst(new Step(current, fork.at()));
             }
-            current = fork.get().parent();
+            current = fork.parent();
         }
         steps.addFirst(new Step(current, Lsn.ZERO));
         return new WalPath(archive, List.copyOf(steps));
-    }
-
-    private static Optional<SystemArchive.Fork> forkOf(SystemArchive archive, Timeline timeline) {
-        return archive.forks().stream()
-                .filter(fork ->
-                        fork.timeline().equals(timeline) && fork.parent().compareTo(timeline) < 0)
-                .findFirst();
     }
 
     public Timeline timeline() {
@@ -54,6 +52,9 @@ public record WalPath(SystemArchive archive, List<Step> steps) {
 
     /** Whether the backup was taken on this path. */
     public boolean passes(SystemArchive.StoredBackup stored) {
+        if (stored.unusable().isPresent()) {
+            return false;
+        }
         var last = new Lsn(stored.backup().to().value() - 1);
         return newest(step -> last.isAtLeast(step.begin())).equals(stored.timeline());
     }
@@ -64,11 +65,21 @@ public record WalPath(SystemArchive archive, List<Step> steps) {
     }
 
     private Timeline newest(Predicate<Step> hasBegun) {
-        return steps.reversed().stream()
-                .filter(hasBegun)
-                .findFirst()
-                .orElse(steps.getFirst())
-                .timeline();
+        return steps.get(Math.max(0, leading(steps, hasBegun) - 1)).timeline();
+    }
+
+    /** How many elements have a property that only the first ones have. */
+    private static <T> int leading(List<T> sorted, Predicate<T> property) {
+        var low = 0;
+        for (var high = sorted.size(); low < high; ) {
+            var middle = (low + high) >>> 1;
+            if (property.test(sorted.get(middle))) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     public String nameOf(long segment) {
@@ -81,9 +92,15 @@ public record WalPath(SystemArchive archive, List<Step> steps) {
 
     private Optional<SystemArchive.WalRun> runOf(long segment) {
         var timeline = timelineOf(segment);
-        return archive.wal().stream()
-                .filter(run -> run.timeline().equals(timeline) && run.first() <= segment && segment <= run.last())
-                .findFirst();
+        var begun = leading(
+                archive.wal(),
+                run -> run.timeline().equals(timeline)
+                        ? run.first() <= segment
+                        : run.timeline().compareTo(timeline) < 0);
+        return begun == 0
+                ? Optional.empty()
+                : Optional.of(archive.wal().get(begun - 1))
+                        .filter(run -> run.timeline().equals(timeline) && segment <= run.last());
     }
 
     public Reach reach(SystemArchive.StoredBackup stored) {
@@ -98,11 +115,10 @@ public record WalPath(SystemArchive archive, List<Step> steps) {
     }
 
     private long nextFork(long segment) {
-        return steps.stream()
-                .mapToLong(step -> archive.segmentOf(step.begin()))
-                .filter(fork -> fork > segment)
-                .min()
-                .orElse(Long.MAX_VALUE);
+        var begun = leading(steps, step -> archive.segmentOf(step.begin()) <= segment);
+        return begun == steps.size()
+                ? Long.MAX_VALUE
+                : archive.segmentOf(steps.get(begun).begin());
     }
 
     /** Whether the repository has any segment of this path from that one on. */

@@ -15,6 +15,7 @@ import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.RestoreQuery;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import java.io.IOException;
 import java.io.NotSerializableException;
@@ -87,7 +88,8 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                             json.createObjectNode()
                                     .put("replyTo", refs.toSerializationFormat(m.replyTo()))
                                     .put("instance", m.instance().value())
-                                    .put("archivesFirst", m.archivesFirst());
+                                    .put("archivesFirst", m.archivesFirst())
+                                    .set("query", json.valueToTree(m.query().orElse(null)));
                         default -> message;
                     });
         } catch (IOException impossible) {
@@ -117,7 +119,10 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                     yield new ClusterActor.ReadCatalog(
                             InstanceId.parse(tree.path("instance").asText()),
                             tree.path("archivesFirst").asBoolean(),
-                            replyTo(tree));
+                            replyTo(tree),
+                            tree.hasNonNull("query")
+                                    ? Optional.of(json.treeToValue(tree.path("query"), RestoreQuery.class))
+                                    : Optional.empty());
                 }
                 case CATALOG -> json.readValue(bytes, Catalog.class);
                 case DRIFT -> json.readValue(bytes, DriftReport.class);

@@ -20,6 +20,7 @@ import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.RestoreQuery;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -134,9 +135,15 @@ public final class ShardedClusters implements ClusterGateway {
 
     @Override
     public CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst) {
+        return catalog(instance, archivesFirst, Optional.empty());
+    }
+
+    @Override
+    public CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
         return entity(instance.cluster())
                 .<Catalog>ask(
-                        replyTo -> new ClusterActor.ReadCatalog(instance, archivesFirst, replyTo), CATALOG_TIMEOUT)
+                        replyTo -> new ClusterActor.ReadCatalog(instance, archivesFirst, replyTo, query),
+                        CATALOG_TIMEOUT)
                 .exceptionally(_ -> Catalog.unknown("the request timed out"));
     }
 

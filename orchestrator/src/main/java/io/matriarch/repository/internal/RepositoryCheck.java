@@ -8,6 +8,7 @@ import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.internal.TestedVersions;
 import io.matriarch.protocol.internal.backup.BackrestOptions;
 import io.matriarch.protocol.internal.backup.BackrestVersion;
 import io.matriarch.protocol.internal.backup.Retention;
@@ -147,7 +148,7 @@ public record RepositoryCheck(
                     destroys.addAll(expiring(repository, reply.backups(), now));
                     reply.version()
                             .flatMap(BackrestVersion::parse)
-                            .flatMap(version -> version.limitation(backups))
+                            .flatMap(version -> version.limitation(backups).or(() -> TestedVersions.warningOf(version)))
                             .ifPresent(notices::add);
                     obstacle(result.probe(), reply)
                             .map(why ->

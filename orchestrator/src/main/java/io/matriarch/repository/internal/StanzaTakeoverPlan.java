@@ -39,7 +39,11 @@ public record StanzaTakeoverPlan(List<String> repositories, List<Destruction> de
                     .map(stored -> new Retention.Stored(
                             stored.backup().label(), stored.backup().endedAt(), stored.damaged()))
                     .toList();
-            sentences.add(sentence(repository, now));
+            sentences.add(sentence(repository, now)
+                    + repository
+                            .omitted()
+                            .map("; %d older backups there are not listed, and can expire too"::formatted)
+                            .orElse(""));
             if (BackrestOptions.expires(declared)) {
                 destroys.addAll(Retention.of(BackrestOptions.repository(declared, number))
                         .destroysAfterTakeover(repository.name(), backups, now));

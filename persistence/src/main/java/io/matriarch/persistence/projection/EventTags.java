@@ -9,6 +9,7 @@ import io.matriarch.protocol.event.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogChanged;
 import io.matriarch.protocol.event.CatalogRepaired;
+import io.matriarch.protocol.event.ClockCorrected;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -145,7 +146,7 @@ public final class EventTags {
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _, PageDamageChanged _ ->
                 MEMBERSHIP;
             case JobStarted _, BranchOpened _, JobEnded _, ArchiveGapFound _, SystemRestored _ -> TASK;
-            case EtcdMoveAdvanced _, EtcdMoveEnded _, TerminationDecided _ -> ADMINISTRATION;
+            case EtcdMoveAdvanced _, EtcdMoveEnded _, TerminationDecided _, ClockCorrected _ -> ADMINISTRATION;
             case CatalogChangeOrdered _, CatalogChanged _, CatalogChangeAbandoned _, CatalogRepaired _ ->
                 ADMINISTRATION;
             case StandbySetChosen e -> MEMBERSHIP;

@@ -11,6 +11,7 @@ import io.matriarch.protocol.event.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogChanged;
 import io.matriarch.protocol.event.CatalogRepaired;
+import io.matriarch.protocol.event.ClockCorrected;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -125,6 +126,7 @@ public final class EventManifests {
         name(CatalogRepaired.class, "catalog-repaired", 1);
         name(EtcdMoveAdvanced.class, "etcd-move-advanced", 1);
         name(EtcdMoveEnded.class, "etcd-move-ended", 1);
+        name(ClockCorrected.class, "clock-corrected", 1);
         name(TerminationDecided.class, "termination-decided", 1);
         name(LeaderSuspected.class, "leader-suspected", 1);
         name(LeaderRecovered.class, "leader-recovered", 1);

@@ -2,6 +2,7 @@ package io.matriarch.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.internal.disk.DiskReport;
+import io.matriarch.protocol.internal.report.ServerAge;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -19,7 +20,17 @@ public record Supplies(
         Optional<Disk> dataDisk,
         Optional<Disk> walDisk,
         Optional<Duration> behind,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DiskReport> space) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DiskReport> space,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerAge> age) {
+
+    public Supplies(
+            Optional<Integer> connections,
+            Optional<Disk> dataDisk,
+            Optional<Disk> walDisk,
+            Optional<Duration> behind,
+            Optional<DiskReport> space) {
+        this(connections, dataDisk, walDisk, behind, space, Optional.empty());
+    }
 
     /** Without forecasts. */
     public Supplies(
@@ -51,10 +62,10 @@ public record Supplies(
 
     /** The same with these disks. */
     public Supplies on(Optional<Disk> data, Optional<Disk> wal) {
-        return new Supplies(connections, data, wal, behind, space);
+        return new Supplies(connections, data, wal, behind, space, age);
     }
 
     public Supplies with(DiskReport report) {
-        return new Supplies(connections, dataDisk, walDisk, behind, Optional.of(report));
+        return new Supplies(connections, dataDisk, walDisk, behind, Optional.of(report), age);
     }
 }

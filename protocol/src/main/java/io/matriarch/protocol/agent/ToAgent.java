@@ -7,6 +7,7 @@ import io.matriarch.protocol.Require;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.backup.RestoreQuery;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.catalog.CatalogOrder;
 import io.matriarch.protocol.internal.drain.DrainOrder;
@@ -146,7 +147,15 @@ public sealed interface ToAgent {
      *
      * @param archivesFirst whether a primary is to archive its current WAL segment before
      */
-    record ReadCatalog(long question, boolean archivesFirst) implements ToAgent {}
+    record ReadCatalog(
+            long question,
+            boolean archivesFirst,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RestoreQuery> query)
+            implements ToAgent {
+        public ReadCatalog(long question, boolean archivesFirst) {
+            this(question, archivesFirst, Optional.empty());
+        }
+    }
 
     /** Sent only to an agent whose reports have {@link AgentReport#clients}. */
     record Drain(DrainOrder order) implements ToAgent {}

@@ -9,6 +9,7 @@ import io.matriarch.protocol.event.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogChanged;
 import io.matriarch.protocol.event.CatalogRepaired;
+import io.matriarch.protocol.event.ClockCorrected;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -86,6 +87,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.catalog.CatalogState;
+import io.matriarch.protocol.internal.clock.RecordedTimes;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.Schedule;
@@ -224,6 +226,7 @@ final class Evolution {
                 state.but()
                         .schedule(new Schedule(e.schedule(), e.what(), e.due()))
                         .build();
+            case ClockCorrected e -> RecordedTimes.shifted(ClusterState.class, state, e.by());
             case TerminationDecided e -> TerminationEvolution.on(state, e);
             case ScheduleTriggered e ->
                 TerminationEvolution.on(state, e).but().unschedule(e.schedule()).build();

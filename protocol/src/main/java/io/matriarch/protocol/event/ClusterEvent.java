@@ -34,6 +34,7 @@ public sealed interface ClusterEvent
                 EtcdMoveAdvanced,
                 EtcdMoveEnded,
                 TerminationDecided,
+                ClockCorrected,
                 CatalogRepaired,
                 LeaderSuspected,
                 LeaderRecovered,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.matriarch.protocol.Require;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.backup.LoggedZones;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
@@ -69,7 +70,7 @@ public sealed interface RecoveryTarget {
 
     private static Instant time(String text) {
         try {
-            return OffsetDateTime.parse(text.strip().replaceFirst(" ", "T"), TIME)
+            return OffsetDateTime.parse(LoggedZones.withOffset(text.strip()).replaceFirst(" ", "T"), TIME)
                     .toInstant();
         } catch (DateTimeParseException wrong) {
             throw new IllegalArgumentException(

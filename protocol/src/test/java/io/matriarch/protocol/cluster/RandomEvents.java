@@ -9,6 +9,7 @@ import io.matriarch.protocol.event.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogChanged;
 import io.matriarch.protocol.event.CatalogRepaired;
+import io.matriarch.protocol.event.ClockCorrected;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -389,6 +390,7 @@ final class RandomEvents {
                                 d.at(),
                                 Optional.empty()),
                         d.at());
+            case 77 -> new ClockCorrected(Duration.ofHours(-1), Optional.empty(), d.at());
             case 76 -> new TerminationDecided(d.operationId(), false, List.of(), d.at());
             case 75 -> new EtcdMoveEnded(d.operationId(), true, "moved", d.at());
             default -> throw new IllegalStateException("a new event: add it here");

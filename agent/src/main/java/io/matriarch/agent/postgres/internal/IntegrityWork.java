@@ -3,7 +3,9 @@ package io.matriarch.agent.postgres.internal;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.RestoreQuery;
 import io.matriarch.protocol.internal.job.JobOrders;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -19,6 +21,11 @@ public interface IntegrityWork {
 
     /** Blocks for less than a minute. */
     Catalog catalog(ServerSettings settings, boolean archivesFirst);
+
+    /** The same for one restore. Its check lasts as long as the repository takes. */
+    default Catalog catalog(ServerSettings settings, boolean archivesFirst, Optional<RestoreQuery> query) {
+        return catalog(settings, archivesFirst);
+    }
 
     /** The agent ends. Branches keep running for the next one. */
     void stop();

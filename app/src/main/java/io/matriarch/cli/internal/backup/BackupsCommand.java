@@ -63,6 +63,10 @@ public final class BackupsCommand extends ClientCommand {
         var recovery = server.get(path, RecoveryBody.class);
         recovery.problems().forEach(problem -> shell().warn("matriarch: warning: cannot read " + problem));
         if (!ranges) {
+            recovery.omitted()
+                    .ifPresent(count -> shell().warn(
+                                    "matriarch: %d older backups are not listed; a restore finds them by time or label"
+                                            .formatted(count)));
             backups(
                             recovery,
                             recovery.problems().isEmpty()

@@ -9,6 +9,7 @@ import io.matriarch.protocol.event.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogChanged;
 import io.matriarch.protocol.event.CatalogRepaired;
+import io.matriarch.protocol.event.ClockCorrected;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -109,7 +110,7 @@ public sealed interface OperationEnd {
             case SiteSwitchAdvanced _, SiteRoleChanged _ -> Optional.empty();
             case EtcdMoveEnded e ->
                 e.succeeded() ? done(operation, e.operation()) : failed(operation, e.operation(), e.summary());
-            case EtcdMoveAdvanced _, TerminationDecided _ -> Optional.empty();
+            case EtcdMoveAdvanced _, TerminationDecided _, ClockCorrected _ -> Optional.empty();
             case RolloutCompleted e -> done(operation, e.operation());
             case RolloutAbandoned e -> failed(operation, e.operation(), e.reason());
             case PasswordRotationCompleted e -> done(operation, e.operation());

@@ -12,6 +12,7 @@ import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.clock.RecordedTimes;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.BackupType;
 import java.time.Duration;
@@ -34,6 +35,12 @@ public record BackupCalendar(Instant backupsAt, Instant orderedAt, Instant drill
 
     public static BackupCalendar from(Instant now) {
         return new BackupCalendar(now, Instant.MIN, now);
+    }
+
+    /** A time that the clock has jumped over is still due. */
+    public BackupCalendar afterCorrection(Duration by) {
+        var moved = RecordedTimes.shifted(BackupCalendar.class, this, by);
+        return by.isNegative() ? moved : new BackupCalendar(backupsAt, moved.orderedAt, drillsAt);
     }
 
     /** What is refused because another operation runs stays due. */

@@ -108,7 +108,11 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
 
     private Optional<String> obstacleToCopy(InstanceId host, int repository) {
         var backups = context.state().settings().around().backups();
-        return unless(!context.state().isStandby(), "it is a standby cluster, which takes no backups")
+        var hasTime = command.work() instanceof SideJob.Branch branch
+                && branch.restoration().isPresent();
+        return unless(
+                        !context.state().isStandby() || hasTime,
+                        "it is a standby cluster, which takes no backups; a branch there needs --at")
                 .or(() -> unless(
                         backups.isPresent(),
                         "its inventory declares no backups (pgbackrest_enabled, pgbackrest_method)"))

@@ -1,5 +1,6 @@
 package io.matriarch.cluster.internal.catalog;
 
+import io.matriarch.cluster.internal.clock.ClockWatch;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -24,7 +25,7 @@ public final class CatalogRelay {
 
     public void direct(ClusterState state, Observations seen, Instant now) {
         var message = CatalogProgress.message(state, seen, now);
-        if (message.isPresent() && (!message.equals(sent) || !now.isBefore(sentAt.plus(REPEAT)))) {
+        if (message.isPresent() && (!message.equals(sent) || ClockWatch.isDueAgain(sentAt, REPEAT, now))) {
             sentAt = now;
             send.accept(state.leader().orElseThrow().instance(), message.get());
         }

@@ -1,5 +1,6 @@
 package io.matriarch.cluster.internal.drain;
 
+import io.matriarch.cluster.internal.clock.ClockWatch;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.drain.DrainOrder;
@@ -22,9 +23,7 @@ public final class DrainRelay {
 
     public void direct(InstanceId id, DrainOrder order, Instant now) {
         var last = sent.get(id);
-        if (last == null
-                || !last.order().equals(order)
-                || !now.isBefore(last.at().plus(DrainOrder.REPEAT))) {
+        if (last == null || !last.order().equals(order) || ClockWatch.isDueAgain(last.at(), DrainOrder.REPEAT, now)) {
             sent.put(id, new Sent(order, now));
             send.accept(id, new ToAgent.Drain(order));
         }

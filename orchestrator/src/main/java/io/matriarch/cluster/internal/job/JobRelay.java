@@ -1,6 +1,7 @@
 package io.matriarch.cluster.internal.job;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.clock.ClockWatch;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -39,9 +40,7 @@ public final class JobRelay {
         sent.keySet().retainAll(wanted.keySet());
         wanted.forEach((id, orders) -> {
             var last = sent.get(id);
-            if (last == null
-                    || !last.orders().equals(orders)
-                    || !now.isBefore(last.at().plus(REPEAT))) {
+            if (last == null || !last.orders().equals(orders) || ClockWatch.isDueAgain(last.at(), REPEAT, now)) {
                 sent.put(id, new Sent(orders, now));
                 send.accept(id, new ToAgent.Jobs(orders));
             }

@@ -1,6 +1,7 @@
 package io.matriarch.cluster.internal.upgrade;
 
 import io.matriarch.cluster.UpgradeOrders;
+import io.matriarch.cluster.internal.clock.ClockWatch;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
@@ -31,9 +32,7 @@ public final class UpgradeRelay {
         }
         UpgradeOrders.outstanding(state).forEach((id, order) -> {
             var last = sent.get(id);
-            if (last == null
-                    || !last.order().equals(order)
-                    || !now.isBefore(last.at().plus(REPEAT_AFTER))) {
+            if (last == null || !last.order().equals(order) || ClockWatch.isDueAgain(last.at(), REPEAT_AFTER, now)) {
                 sent.put(id, new Sent(order, now));
                 agents.accept(id, new ToAgent.Upgrade(order));
             }

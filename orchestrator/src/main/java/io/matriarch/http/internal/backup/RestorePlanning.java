@@ -16,17 +16,23 @@ import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.RestoreQuery;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.recovery.internal.RestorePlanner;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Collects what a {@link RestorePlanner} needs: the journal's timelines, and the repositories as the agents read them now. */
 public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, InstantSource clock) {
@@ -42,13 +48,14 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
      *
      * @param archivesFirst whether the primary is to archive its current WAL segment before any host reads
      */
-    public CompletionStage<RestorePlanner> planner(ClusterState state, List<InstanceId> hosts, boolean archivesFirst) {
+    public CompletionStage<RestorePlanner> planner(
+            ClusterState state, List<InstanceId> hosts, boolean archivesFirst, Optional<RestoreQuery> query) {
         var answers = new ConcurrentHashMap<InstanceId, Catalog>();
-        var primary = state.leader().map(Leadership::instance).filter(_ -> archivesFirst).stream()
+        var primary = state.leader().map(Leadership::instance).filter(_ -> archivesFirst && !state.isStandby()).stream()
                 .toList();
-        return read(primary, true, answers)
+        return read(primary, true, query, answers)
                 .thenCompose(_ ->
-                        read(hosts.stream().filter(id -> !primary.contains(id)).toList(), false, answers))
+                        read(hosts.stream().filter(id -> !primary.contains(id)).toList(), false, query, answers))
                 .thenCompose(_ -> logs.ask(state.name(), IncidentLog::timelines))
                 .thenApply(log -> {
                     var catalogs = new LinkedHashMap<InstanceId, Catalog>();
@@ -62,18 +69,52 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
     }
 
     private CompletionStage<Void> read(
-            List<InstanceId> hosts, boolean archivesFirst, Map<InstanceId, Catalog> answers) {
+            List<InstanceId> hosts,
+            boolean archivesFirst,
+            Optional<RestoreQuery> query,
+            Map<InstanceId, Catalog> answers) {
         return CompletableFuture.allOf(hosts.stream()
-                .map(id -> gateway.catalog(id, archivesFirst)
+                .map(id -> gateway.catalog(id, archivesFirst, query)
                         .thenAccept(catalog -> answers.put(id, catalog))
                         .toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
     }
 
+    /** The best plan that its host can carry out. Only hosts that have the best backup come into question. */
+    public CompletionStage<RestorePlan> feasible(ClusterName cluster, RestorePlanner planner, RestoreQuery query) {
+        var plans = plans(cluster, planner, query.restoration());
+        var byHost = new LinkedHashMap<InstanceId, RestorePlan>();
+        plans.stream()
+                .filter(plan -> plan.backup().equals(plans.getFirst().backup()))
+                .forEach(plan -> byHost.putIfAbsent(plan.host(), plan));
+        var check = new RestoreQuery(plans.getFirst().pinned(query.restoration()), query.job(), true);
+        return firstAble(List.copyOf(byHost.keySet()), check)
+                .thenApply(host -> Objects.requireNonNull(byHost.get(host)));
+    }
+
+    /**
+     * The first of those hosts whose agent finds no obstacle, else the first that has not answered in time. Fails with a {@link Rejection} if
+     * each has an obstacle.
+     */
+    public CompletionStage<InstanceId> firstAble(List<InstanceId> hosts, RestoreQuery check) {
+        var answers = new ConcurrentHashMap<InstanceId, Catalog>();
+        Function<InstanceId, Catalog> of = id -> Objects.requireNonNull(answers.get(id));
+        return read(hosts, false, Optional.of(check), answers)
+                .thenApply(_ -> hosts.stream()
+                        .filter(id -> of.apply(id).obstacle().isEmpty())
+                        .min(Comparator.comparing(id -> of.apply(id).problem().isPresent()))
+                        .orElseThrow(() -> new Rejection(
+                                Fault.NOT_RESTORABLE,
+                                hosts.stream()
+                                        .map(id -> id + ": "
+                                                + of.apply(id).obstacle().orElseThrow())
+                                        .collect(Collectors.joining("; ")))));
+    }
+
     /** @throws Rejection if no backup leads there */
-    public RestorePlan best(ClusterName cluster, RestorePlanner planner, Restoration asked) {
+    private List<RestorePlan> plans(ClusterName cluster, RestorePlanner planner, Restoration asked) {
         return switch (planner.plan(asked)) {
-            case RestorePlanner.Choice.Found(var plans) -> plans.getFirst();
+            case RestorePlanner.Choice.Found(var plans) -> plans;
             case RestorePlanner.Choice.None(var why) ->
                 throw new Rejection(
                         Fault.NOT_RESTORABLE,
@@ -88,7 +129,7 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
     }
 
     /** The cluster's own objections come before the repositories are read. */
-    static Decision decide(DecisionContext context, ClusterCommand command) {
+    public static Decision decide(DecisionContext context, ClusterCommand command) {
         return ClusterDecider.decide(context.state(), command, context.seen(), context.now(), context.ids());
     }
 

@@ -21,6 +21,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.backup.RestoreQuery;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestorePlan;
@@ -65,7 +66,8 @@ public record RestoreResource(RestorePlanning planning) {
                                         .around()
                                         .backups()
                                         .isPresent()),
-                        false))
+                        false,
+                        Optional.empty()))
                 .thenApply(planner -> Answers.json(200, RecoveryBody.of(planner)));
     }
 
@@ -79,9 +81,10 @@ public record RestoreResource(RestorePlanning planning) {
                             .allMatch(catalog -> catalog.problem().isPresent())) {
                         return commands.carryOut(_ -> asked).handle(call);
                     }
-                    var plan = choose(context, planner, asked);
-                    return commands.carryOut(_ -> pinned(plan, asked), warnings(context, planner, plan, asked))
-                            .handle(call);
+                    return choose(context, planner, asked)
+                            .thenCompose(plan -> commands.carryOut(
+                                            _ -> pinned(plan, asked), warnings(context, planner, plan, asked))
+                                    .handle(call));
                 }));
     }
 
@@ -89,13 +92,13 @@ public record RestoreResource(RestorePlanning planning) {
         var asked = command(call);
         return planning.context(call.cluster()).thenCompose(context -> {
             requireAccepted(context, asked);
-            return planner(context, asked).thenApply(planner -> {
-                var plan = choose(context, planner, asked);
-                var warnings = new ArrayList<>(warnings(context, planner, plan, asked));
-                RunningOperations.commitWarning(context.state(), requireAccepted(context, pinned(plan, asked)))
-                        .ifPresent(warnings::add);
-                return Answers.json(200, RestorePlanBody.of(context, asked.restoration(), plan, warnings));
-            });
+            return planner(context, asked)
+                    .thenCompose(planner -> choose(context, planner, asked).thenApply(plan -> {
+                        var warnings = new ArrayList<>(warnings(context, planner, plan, asked));
+                        RunningOperations.commitWarning(context.state(), requireAccepted(context, pinned(plan, asked)))
+                                .ifPresent(warnings::add);
+                        return Answers.json(200, RestorePlanBody.of(context, asked.restoration(), plan, warnings));
+                    }));
         });
     }
 
@@ -114,7 +117,11 @@ public record RestoreResource(RestorePlanning planning) {
                 id -> hasBackups
                         && state.instance(id).orElseThrow().spec().role().mayLead()
                         && asked.instance().map(id::equals).orElse(true));
-        return planning.planner(state, hosts, !hosts.isEmpty());
+        return planning.planner(state, hosts, !hosts.isEmpty(), Optional.of(query(asked)));
+    }
+
+    private static RestoreQuery query(ClusterCommand.Restore asked) {
+        return new RestoreQuery(asked.restoration(), Optional.empty(), false);
     }
 
     private static List<InstanceId> primaryFirst(DecisionContext context, Predicate<InstanceId> which) {
@@ -123,9 +130,13 @@ public record RestoreResource(RestorePlanning planning) {
                 .toList();
     }
 
-    private RestorePlan choose(DecisionContext context, RestorePlanner planner, ClusterCommand.Restore asked) {
-        var state = context.state();
-        var plan = planning.best(state.name(), planner, asked.restoration());
+    private CompletionStage<RestorePlan> choose(
+            DecisionContext context, RestorePlanner planner, ClusterCommand.Restore asked) {
+        return planning.feasible(context.state().name(), planner, query(asked))
+                .thenApply(plan -> outsideUpgrade(context.state(), plan));
+    }
+
+    private static RestorePlan outsideUpgrade(ClusterState state, RestorePlan plan) {
         if (changesVersion(state, plan) && state.majorUpgrade().isPresent()) {
             throw new Rejection(
                     Fault.NOT_RESTORABLE,

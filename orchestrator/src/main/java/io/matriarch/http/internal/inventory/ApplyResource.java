@@ -53,6 +53,7 @@ import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.TestedVersions;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -491,6 +492,14 @@ public final class ApplyResource {
         private List<ApplyBody.Notice> notices() {
             var notices = new ArrayList<>(withoutEtcd.stream().toList());
             notices.addAll(etcd.notices());
+            inventory
+                    .clusters()
+                    .forEach((name, declared) -> declared.spec()
+                            .settings()
+                            .majorVersion()
+                            .flatMap(TestedVersions::warningOfPostgres)
+                            .ifPresent(what -> notices.add(
+                                    new ApplyBody.Notice("adjusted", name + ".pg_version", 0, name + ": " + what))));
             inventory.notices().forEach(notice -> notices.add(ApplyBody.Notice.of(notice)));
             repositories.forEach((cluster, verdict) -> verdict.notices()
                     .forEach(what -> notices.add(

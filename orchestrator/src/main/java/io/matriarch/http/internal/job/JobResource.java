@@ -1,6 +1,7 @@
 package io.matriarch.http.internal.job;
 
 import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.job.DrillHistory;
 import io.matriarch.cluster.internal.job.JobDecider;
@@ -23,6 +24,7 @@ import io.matriarch.http.wire.internal.RequestLimits;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.backup.RestoreQuery;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
@@ -30,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Checks, drills and branches. */
 public record JobResource(RestorePlanning planning) {
@@ -90,8 +93,11 @@ public record JobResource(RestorePlanning planning) {
                     body.backup().map("oldest"::equals).orElse(next.oldest()),
                     body.repository().orElse(next.repository()),
                     next.assertions());
-            return send(
-                    call, new ClusterCommand.StartJob(drill, host, body.dryRun().orElse(false)));
+            return toPresent(
+                    call,
+                    context,
+                    new ClusterCommand.StartJob(drill, host, body.dryRun().orElse(false)),
+                    JobDecider.hosts(context));
         });
     }
 
@@ -117,21 +123,45 @@ public record JobResource(RestorePlanning planning) {
             var hosts = JobDecider.hostsOfBranch(context).stream()
                     .filter(id -> host.map(id::equals).orElse(true))
                     .toList();
-            if (asked.isEmpty()
-                    || hosts.isEmpty()
-                    || state.settings().around().backups().isEmpty()) {
+            if (asked.isEmpty()) {
+                return toPresent(call, context, command, hosts);
+            }
+            if (hosts.isEmpty() || state.settings().around().backups().isEmpty()) {
                 return send(call, command);
             }
-            return planning.planner(state, hosts, true).thenCompose(planner -> {
-                var plan = planning.best(state.name(), planner, asked.get());
-                return send(
-                        call,
-                        new ClusterCommand.StartJob(
-                                new SideJob.Branch(asked.map(plan::pinned), ttl, body.port()),
-                                Optional.of(plan.host()),
-                                dryRun));
-            });
+            var query = new RestoreQuery(asked.get(), Optional.of(command.work()), false);
+            return planning.planner(state, hosts, true, Optional.of(query))
+                    .thenCompose(planner -> planning.feasible(state.name(), planner, query))
+                    .thenCompose(plan -> send(
+                            call,
+                            new ClusterCommand.StartJob(
+                                    new SideJob.Branch(asked.map(plan::pinned), ttl, body.port()),
+                                    Optional.of(plan.host()),
+                                    dryRun)));
         });
+    }
+
+    /** Starts a copy of the present on a host that can make it. A drill that none can make starts all the same, to fail on record. */
+    private CompletionStage<HttpResponse> toPresent(
+            Call call, DecisionContext context, ClusterCommand.StartJob command, List<InstanceId> preferred) {
+        if (RestorePlanning.decide(context, command) instanceof Decision.Refused) {
+            return send(call, command);
+        }
+        var leader = context.state().leader().orElseThrow();
+        var present =
+                new Restoration(new RecoveryTarget.EndOfWal(), Optional.empty(), Optional.of(leader.timeline()), false);
+        var check = new RestoreQuery(present, Optional.of(command.work()), true);
+        var hosts = Stream.concat(
+                        new JobDecider(context, command).targets().stream(),
+                        preferred.stream().filter(_ -> command.instance().isEmpty()))
+                .distinct()
+                .toList();
+        var chosen = planning.gateway()
+                .catalog(leader.instance(), true)
+                .thenCompose(_ -> planning.firstAble(hosts, check))
+                .thenApply(id -> new ClusterCommand.StartJob(command.work(), Optional.of(id), command.dryRun()));
+        var failsOnRecord = command.work() instanceof SideJob.Drill && !command.dryRun();
+        return (failsOnRecord ? chosen.exceptionally(_ -> command) : chosen).thenCompose(start -> send(call, start));
     }
 
     private RecoveryTarget target(String text) {

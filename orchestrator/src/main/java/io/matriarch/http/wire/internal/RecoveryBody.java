@@ -1,5 +1,6 @@
 package io.matriarch.http.wire.internal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.http.wire.BackupBody;
@@ -19,9 +20,14 @@ import java.util.Optional;
  *
  * @param backups oldest first, unusable ones included
  * @param problems the hosts and repositories that could not be read
+ * @param omitted how many older backups a repository has that are not listed; absent if none
  */
 @Schema("Recovery")
-public record RecoveryBody(List<Range> ranges, List<Stored> backups, List<String> problems) {
+public record RecoveryBody(
+        List<Range> ranges,
+        List<Stored> backups,
+        List<String> problems,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> omitted) {
 
     /**
      * @param repository repo1, repo2, or former-HASH for one that is no longer declared
@@ -82,6 +88,10 @@ public record RecoveryBody(List<Range> ranges, List<Stored> backups, List<String
                         plan.stored().source(),
                         plan.stored().whyNoStandby()))
                 .toList();
-        return new RecoveryBody(ranges, backups, planner.problems());
+        var omitted = planner.catalogs().values().stream()
+                .flatMap(catalog -> catalog.repositories().stream())
+                .flatMap(repository -> repository.omitted().stream())
+                .max(Comparator.naturalOrder());
+        return new RecoveryBody(ranges, backups, planner.problems(), omitted);
     }
 }

@@ -68,7 +68,7 @@ public record BackrestVersion(int major, int minor) {
         return new BackrestVersion(2, minor);
     }
 
-    private boolean isBefore(BackrestVersion other) {
+    public boolean isBefore(BackrestVersion other) {
         return major != other.major ? major < other.major : minor < other.minor;
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.internal.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
 
@@ -8,8 +9,17 @@ import java.util.Optional;
  *
  * @param problem why the host has not answered
  * @param installed those major versions of the backups whose programs the host has
+ * @param obstacle the answer to a {@link RestoreQuery} that checks: why that restore would fail on this host
  */
-public record Catalog(List<Repository> repositories, List<Integer> installed, Optional<String> problem) {
+public record Catalog(
+        List<Repository> repositories,
+        List<Integer> installed,
+        Optional<String> problem,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> obstacle) {
+
+    public Catalog(List<Repository> repositories, List<Integer> installed, Optional<String> problem) {
+        this(repositories, installed, problem, Optional.empty());
+    }
 
     public Catalog {
         repositories = List.copyOf(repositories);
@@ -20,29 +30,24 @@ public record Catalog(List<Repository> repositories, List<Integer> installed, Op
         return new Catalog(List.of(), List.of(), Optional.of(why));
     }
 
-    /** With at most that many backups of a system in a repository: the full ones, then the newest. */
-    public Catalog thinned(int most) {
-        return new Catalog(
-                repositories.stream()
-                        .map(one -> new Repository(
-                                one.name(),
-                                one.archives().stream()
-                                        .map(archive -> archive.thinned(most))
-                                        .toList(),
-                                one.problem()))
-                        .toList(),
-                installed,
-                problem);
-    }
-
     /**
      * One repository.
      *
-     * @param name {@code repo1}, {@code repo2}, or {@code former-} and a hash for one that is no longer declared
+     * @param name {@code repo1}, {@code repo2}, either after {@code peer-} for the stanza of the other site, or {@code former-} and a hash for one that is no longer declared
      * @param archives one for each system identifier, oldest first
      * @param problem why it cannot be read
+     * @param omitted how many older backups are left out, if any
      */
-    public record Repository(String name, List<SystemArchive> archives, Optional<String> problem) {
+    public record Repository(
+            String name,
+            List<SystemArchive> archives,
+            Optional<String> problem,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> omitted) {
+
+        public Repository(String name, List<SystemArchive> archives, Optional<String> problem) {
+            this(name, archives, problem, Optional.empty());
+        }
+
         public Repository {
             archives = List.copyOf(archives);
         }

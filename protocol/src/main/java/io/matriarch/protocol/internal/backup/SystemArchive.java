@@ -1,12 +1,11 @@
 package io.matriarch.protocol.internal.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.spec.BackupType;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,13 +36,29 @@ public record SystemArchive(
      * @param damaged whether pgBackRest has found pages with a wrong checksum in it
      * @param source the instance whose files were copied, where the backup names it
      * @param whyNoStandby why the primary was copied although a standby is declared
+     * @param unusable why recovery cannot start from it; its timeline and positions then mean nothing
      */
     public record StoredBackup(
             ArchiveReport.Backup backup,
             Timeline timeline,
             boolean damaged,
             Optional<String> source,
-            Optional<String> whyNoStandby) {}
+            Optional<String> whyNoStandby,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> unusable) {
+
+        public StoredBackup(
+                ArchiveReport.Backup backup,
+                Timeline timeline,
+                boolean damaged,
+                Optional<String> source,
+                Optional<String> whyNoStandby) {
+            this(backup, timeline, damaged, source, whyNoStandby, Optional.empty());
+        }
+
+        public boolean sound() {
+            return !damaged && unusable.isEmpty();
+        }
+    }
 
     /** Where a timeline has left its parent. */
     public record Fork(Timeline timeline, Timeline parent, Lsn at) {}
@@ -65,14 +80,5 @@ public record SystemArchive(
     /** The same by another timeline history. */
     public SystemArchive withForks(List<Fork> others) {
         return new SystemArchive(system, major, segmentBytes, backups, others, wal);
-    }
-
-    SystemArchive thinned(int most) {
-        var kept = backups.reversed().stream()
-                .sorted(Comparator.comparing(stored -> stored.backup().type() != BackupType.FULL))
-                .limit(most)
-                .sorted(Comparator.comparing(stored -> stored.backup().endedAt()))
-                .toList();
-        return new SystemArchive(system, major, segmentBytes, kept, forks, wal);
     }
 }

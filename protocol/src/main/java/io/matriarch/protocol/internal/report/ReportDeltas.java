@@ -14,7 +14,7 @@ import java.util.function.Function;
 public final class ReportDeltas {
 
     /** The number of this format, by which an orchestrator's hello asks for it. Other figures, or another order, need another. */
-    public static final int FORMAT = 1;
+    public static final int FORMAT = 2;
 
     private static final String MARK = "+";
 

@@ -92,7 +92,8 @@ record ReportFigures(LongUnaryOperator replace) {
                         .map(space -> new DiskReport(
                                 space.volumes().stream().map(this::volume).toList(),
                                 space.refusesWrites(),
-                                space.steps())));
+                                space.steps())),
+                supplies.age().map(age -> new ServerAge(number(age.clockMillis()), number(age.oldestId()))));
     }
 
     private Disk disk(Disk disk) {

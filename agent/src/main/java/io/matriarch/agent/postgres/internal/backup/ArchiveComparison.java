@@ -2,9 +2,11 @@ package io.matriarch.agent.postgres.internal.backup;
 
 import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.Tablespaces;
 import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
 import io.matriarch.agent.postgres.internal.wal.Timelines;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.backup.BackrestOptions;
 import io.matriarch.protocol.internal.backup.SystemArchive;
@@ -15,6 +17,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -35,6 +39,12 @@ final class ArchiveComparison {
 
     /** The first of the files that were last offered again. If it is still missing once PostgreSQL is past it, that has not helped. */
     private String offered = "";
+
+    /** The timeline for which the WAL since the last backup has been compared. */
+    private Optional<Timeline> caughtUp = Optional.empty();
+
+    /** The tablespaces that a backup is known to have, and so every later one. */
+    private Set<Path> backedUp = Set.of();
 
     /** @param backupNeeded why what is committed now cannot be restored from this repository */
     record Result(
@@ -63,11 +73,17 @@ final class ArchiveComparison {
      * @param archives whether WAL reaches the repository now
      */
     synchronized Result compare(
-            SystemIdentifier system, Archiver.Status archiver, boolean archives, BackupSpec declared)
+            SystemIdentifier system, Stanza stanza, Archiver.Status archiver, boolean archives, BackupSpec declared)
             throws IOException {
         var history = new HistoryFiles(data, files).read(archiver.timeline());
+        if (archives
+                && !caughtUp.equals(Optional.of(history.current()))
+                && stanza.current().isPresent()) {
+            offerRecent(stanza.current().get(), history, archiver);
+            caughtUp = Optional.of(history.current());
+        }
         var archive = read(system);
-        if (archive.filter(found -> !known.containsAll(gaps(pathOf(found, history), archiver)))
+        if (archive.filter(first -> !known.containsAll(gaps(pathOf(first, history), archiver)))
                 .isPresent()) {
             archive = read(system);
         }
@@ -80,19 +96,50 @@ final class ArchiveComparison {
                     List.of(),
                     archives);
         }
-        var first = archive.get().backups().getFirst();
-        oldestWal = Optional.of(Map.entry(
-                system,
-                archive.get()
-                        .segmentName(
-                                first.timeline(),
-                                archive.get().segmentOf(first.backup().from()))));
+        var found = archive.get();
+        oldestWal = found.backups().stream()
+                .filter(stored -> stored.unusable().isEmpty())
+                .findFirst()
+                .map(first -> Map.entry(
+                        system,
+                        found.segmentName(
+                                first.timeline(), found.segmentOf(first.backup().from()))));
         return compare(
                 archive.get(),
                 history,
                 archiver,
                 archives,
                 !BackrestOptions.repository(declared, repository.number()).containsKey("path"));
+    }
+
+    /** A checkpoint would remove what the former primary has not archived while a large archive is listed for the first time. */
+    private void offerRecent(Stanza.Archive current, TimelineHistory history, Archiver.Status archiver)
+            throws IOException {
+        Function<List<SystemArchive.WalRun>, WalPath> path = wal -> pathOf(
+                new SystemArchive(
+                        current.system(), current.major(), current.segmentBytes(), current.backups(), List.of(), wal),
+                history);
+        var sound = soundOn(path.apply(List.of()));
+        if (!sound.isEmpty()) {
+            var recent = path.apply(repository
+                    .listing(current)
+                    .runsFrom(sound.getLast().backup().from().value() / current.segmentBytes()));
+            offerAgain(recent, recent.reach(sound.getLast()).end(), archiver.nextSegment(current.segmentBytes()));
+            offered = "";
+        }
+    }
+
+    /** Recovery beside a running server does not replay CREATE TABLESPACE. */
+    private Optional<String> newTablespace(List<SystemArchive.StoredBackup> sound) throws IOException {
+        var links = Tablespaces.links(data).keySet();
+        if (sound.isEmpty() || backedUp.containsAll(links)) {
+            return Optional.empty();
+        }
+        if (!repository.manifestOf(sound.getLast().backup().label()).lacks(data).isEmpty()) {
+            return Optional.of("a tablespace was created after the last backup in " + repository.name());
+        }
+        backedUp = links;
+        return Optional.empty();
     }
 
     private Stream<ArchiveHealth.Gap> emptied(boolean open) {
@@ -138,7 +185,11 @@ final class ArchiveComparison {
                 .map(timeline -> "%08X".formatted(timeline.value()))
                 .toList();
         var own = gaps.stream().filter(gap -> !isPerHost || written.stream().anyMatch(gap.segment()::startsWith));
-        return new Result(Stream.concat(emptied(false), own).toList(), needed, damaged, archives);
+        return new Result(
+                Stream.concat(emptied(false), own).toList(),
+                needed.isPresent() ? needed : newTablespace(sound),
+                damaged,
+                archives);
     }
 
     private Optional<SystemArchive> read(SystemIdentifier system) throws IOException {

@@ -17,6 +17,7 @@ import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,7 @@ public final class ArchiveWatch {
     private final StanzaOwnership ownership;
     private final BackupRetries retries;
     private final Map<BackrestRepository, ArchiveComparison> comparisons = new ConcurrentHashMap<>();
+    private volatile String owedAndArchived = "";
     private volatile Optional<Seen> seen = Optional.empty();
 
     private record Seen(ArchiveHealth health, long generation) {}
@@ -88,7 +90,7 @@ public final class ArchiveWatch {
                 .filter(one -> (isDemoted || !backups.isRemote(one.number())) && hasRoom.test(one.number()))
                 .filter(ownership::mayPush)
                 .toList();
-        return !local.isEmpty() && archiveOwed(settings, local)
+        return !local.isEmpty() && archiveOwed(settings, local, isDemoted)
                 ? report(settings, repositories.getFirst().info())
                 : reports.getFirst();
     }
@@ -120,7 +122,7 @@ public final class ArchiveWatch {
                 if (status.isPresent() && system.isPresent()) {
                     results.add(comparisons
                             .computeIfAbsent(repository, _ -> new ArchiveComparison(home.data(), files, repository))
-                            .compare(system.get(), status.get(), archives && isWritable, backups));
+                            .compare(system.get(), stanza, status.get(), archives && isWritable, backups));
                 }
             } catch (IOException e) {
                 troubles.add((repositories.size() > 1 ? repository.name() + ": " : "") + e.getMessage());
@@ -167,7 +169,7 @@ public final class ArchiveWatch {
 
     /** An incremental backup would inherit the errors of the last one for each file that has not changed. */
     public boolean needsFull(Stanza stanza) {
-        return stanza.newest().filter(SystemArchive.StoredBackup::damaged).isPresent()
+        return stanza.newest().filter(stored -> !stored.sound()).isPresent()
                 && damage.read().isEmpty();
     }
 
@@ -185,13 +187,16 @@ public final class ArchiveWatch {
     }
 
     /** A demoted primary has not waited for its archiver, and only this host may have its repository. Streaming shows that its WAL is the cluster's. Returns whether there was any. */
-    private boolean archiveOwed(ServerSettings settings, List<BackrestRepository> repositories) {
+    private boolean archiveOwed(ServerSettings settings, List<BackrestRepository> repositories, boolean isOnlyWriter) {
         var deadline = Deadline.in(LONGEST_HANDOVER, ticker);
         try (var sql = new Sql(() -> Sql.Target.superuser(home, settings), ticker)) {
             var owed = UnarchivedWal.owed(home.data());
             if (owed.isEmpty()
                     || sql.values(ANSWER, "SELECT pid FROM pg_stat_wal_receiver WHERE status = 'streaming'")
                             .isEmpty()) {
+                return false;
+            }
+            if (!isOnlyWriter && !isLeftToThisHost(repositories, owed.getFirst())) {
                 return false;
             }
             for (var file : owed) {
@@ -209,5 +214,29 @@ public final class ArchiveWatch {
             LOG.info("cannot yet archive the WAL left from this server's time as primary: {}", e.getMessage());
         }
         return true;
+    }
+
+    /**
+     * A declared path may be shared. The new primary then pushes the same files, and two writers of one file would damage it. So this host
+     * waits until the WAL of that timeline has not changed from one look to the next.
+     */
+    private boolean isLeftToThisHost(List<BackrestRepository> repositories, Path firstOwed) throws IOException {
+        var name = firstOwed.getFileName().toString();
+        var runs = new ArrayList<SystemArchive.WalRun>();
+        var mayBeShared = false;
+        for (var repository : repositories) {
+            var current = repository.info().current();
+            if (current.isPresent() && !new ArchiveGate(home, files).isPrivate(repository)) {
+                mayBeShared = true;
+                var position = name.endsWith(".history") ? Long.MAX_VALUE : Long.parseLong(name, 8, 16, 16) << 32;
+                runs.addAll(repository
+                        .listing(current.get())
+                        .runsFrom(position / current.get().segmentBytes()));
+            }
+        }
+        runs.removeIf(run -> run.timeline().value() != Integer.parseInt(name, 0, 8, 16));
+        var before = owedAndArchived;
+        owedAndArchived = name + runs;
+        return !mayBeShared || before.equals(owedAndArchived);
     }
 }

@@ -39,7 +39,8 @@ public record Archiver(Home home, Waiting waiting) {
         FROM pg_stat_archiver,
              (SELECT count(*) AS pending, min(modification) AS since,
                      min(substr(name, 9, 16) COLLATE "C") FILTER (WHERE length(name) = 30) AS oldest
-              FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready') ready""";
+              FROM (SELECT name, (pg_stat_file('pg_wal/archive_status/' || name, true)).modification
+                    FROM pg_ls_dir('pg_wal/archive_status') name WHERE name LIKE '%.ready') files) ready""";
 
     /**
      * Where it stands.

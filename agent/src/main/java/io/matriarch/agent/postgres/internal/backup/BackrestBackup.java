@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,7 +42,6 @@ public final class BackrestBackup {
     static final String FALLBACK = "standby-fallback";
 
     private static final Logger LOG = LoggerFactory.getLogger(BackrestBackup.class);
-    private static final Duration LONGEST_BACKUP = Duration.ofHours(24);
     private static final Duration SHORT_COMMAND = Duration.ofSeconds(30);
 
     private final Home home;
@@ -179,16 +179,31 @@ public final class BackrestBackup {
             words.add("--" + BackrestOptions.prefix(job.repository()) + "block");
         }
         words.add("backup");
-        var ran = commands.run(
+        var ran = commands.runWhileActive(
                 words,
-                Map.of(),
-                LONGEST_BACKUP,
+                Map.of("TZ", labelZone(job)),
+                BackrestFiles.IDLE,
                 line -> BackrestInfo.share(line).ifPresent(job.share()));
-        var outcome = outcome(ran, "the backup", LONGEST_BACKUP);
+        var outcome = outcome(ran);
         if (outcome instanceof Outcome.Done) {
             LOG.info("completed {} backup of {} in repository {}", job.type().word(), source, job.repository());
         }
         return outcome;
+    }
+
+    /** The directories are listed, because pgBackRest also counts the label of an aborted backup. */
+    private String labelZone(Job job) {
+        var zone = new LabelZone(InstantSource.system().instant());
+        var listed = commands.run(
+                files.commandIn(
+                        job.repository(),
+                        job.settings(),
+                        "--repo=" + job.repository(),
+                        "--filter=" + zone.laterLabels(),
+                        "repo-ls",
+                        "backup/" + job.settings().instance().cluster()),
+                SHORT_COMMAND);
+        return zone.after(listed instanceof Commands.Ran.Exited exited ? exited.output() : "");
     }
 
     private boolean usesBlocks(Job job) {
@@ -206,11 +221,13 @@ public final class BackrestBackup {
         return "--annotation=" + key + "=" + value;
     }
 
-    private static Outcome outcome(Commands.Ran ran, String what, Duration timeout) {
+    private static Outcome outcome(Commands.Ran ran) {
         return switch (ran) {
             case Commands.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
             case Commands.Ran.Exited exited -> new Outcome.Failed(BackrestInfo.errors(exited));
-            case Commands.Ran.TimedOut _ -> new Outcome.TimedOut(what + " took more than " + Durations.text(timeout));
+            case Commands.Ran.TimedOut _ ->
+                new Outcome.TimedOut(
+                        "the backup was cancelled, or did nothing for " + Durations.text(BackrestFiles.IDLE));
             case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
         };
     }

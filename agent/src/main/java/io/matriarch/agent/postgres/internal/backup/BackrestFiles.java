@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +27,9 @@ import java.util.stream.Stream;
 public record BackrestFiles(Home home) {
 
     public static final String PROGRAM = "pgbackrest";
+
+    /** A backup, an expiry or a restore is ended when it has done nothing for this long. pgBackRest's own timeouts are shorter. */
+    static final Duration IDLE = Duration.ofHours(1);
 
     private static final String PUSH_SCRIPT = "archive-push.sh";
 
@@ -72,11 +76,7 @@ public record BackrestFiles(Home home) {
             Files.deleteIfExists(configuration(2));
             Files.deleteIfExists(configuration(1));
         }
-        if (text.isAsynchronous()) {
-            files.configure(directory().resolve(PUSH_SCRIPT), PUSH_SCRIPT_TEXT);
-        } else {
-            Files.deleteIfExists(directory().resolve(PUSH_SCRIPT));
-        }
+        files.update(directory().resolve(PUSH_SCRIPT), PUSH_SCRIPT_TEXT);
     }
 
     /** The text of {@link #configuration()}. */
@@ -127,21 +127,12 @@ public record BackrestFiles(Home home) {
     }
 
     /**
-     * PostgreSQL's archive_command: archive-push.sh, or without asynchronous archiving a plain push. Where pgBackRest or disk space is
-     * missing, or the repository is another cluster's ({@link ArchiveGate}), WAL is dropped so that PostgreSQL keeps running, and the agent reports it. An empty file is the placeholder of a skipped
-     * timeline ({@link io.matriarch.agent.postgres.internal.wal.HistoryFiles}): it does not replace a history that the archive has of that number.
+     * PostgreSQL's archive_command. Where pgBackRest or disk space is missing, or the repository is another cluster's ({@link ArchiveGate}), WAL
+     * is dropped so that PostgreSQL keeps running, and the agent reports it.
      */
     public String archiveCommand(ServerSettings settings) {
-        var program = "%s --config=\"$d/pgbackrest.conf\" --stanza=%s".formatted(PROGRAM, stanza(settings));
-        return String.join(
-                "; ",
-                "d=" + quoted(directory()),
-                "command -v %s >/dev/null || exit 0".formatted(PROGRAM),
-                "[ ! -s \"$d/%1$s\" ] || exec sh \"$d/%1$s\" %2$s \"%%p\"".formatted(PUSH_SCRIPT, stanza(settings)),
-                "[ ! -e \"$d/full\" ] || exit 0",
-                "[ ! -e \"$d/read-only-1\" ] || exit 0",
-                "if [ ! -s \"%%p\" ] && %s archive-get %%f \"$d/probed-history\"; then exit 0; fi".formatted(program),
-                "exec %s archive-push \"%%p\"".formatted(program));
+        return "command -v %s >/dev/null || exit 0; exec sh %s %s \"%%p\""
+                .formatted(PROGRAM, quoted(directory().resolve(PUSH_SCRIPT)), stanza(settings));
     }
 
     /**
@@ -166,8 +157,9 @@ public record BackrestFiles(Home home) {
         return settings.cluster().inside().upstream().isPresent() ? both.reversed() : both;
     }
 
-    private static String quoted(Path path) {
-        return "'" + path.toString().replace("'", "'\\''").replace("%", "%%") + "'";
+    /** One word of an archive_command or a restore_command. */
+    static String quoted(Object word) {
+        return "'" + word.toString().replace("'", "'\\''").replace("%", "%%") + "'";
     }
 
     private static String stanza(ServerSettings settings) {

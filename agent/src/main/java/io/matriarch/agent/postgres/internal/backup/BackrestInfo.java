@@ -1,30 +1,15 @@
 package io.matriarch.agent.postgres.internal.backup;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.agent.postgres.Commands;
-import io.matriarch.agent.postgres.internal.backup.Stanza.Archive;
-import io.matriarch.agent.postgres.internal.wal.Quarantine;
-import io.matriarch.protocol.agent.ArchiveReport.Backup;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.backup.SystemArchive.StoredBackup;
-import io.matriarch.protocol.spec.BackupType;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
-/** Reads what {@code pgbackrest info --output=json} says of one stanza. */
+/** Reads pgBackRest's errors and its progress. */
 final class BackrestInfo {
 
     /** With a wrong passphrase, the message quotes raw bytes. */
@@ -33,112 +18,14 @@ final class BackrestInfo {
             .build();
 
     private static final Pattern REFUSAL = Pattern.compile("<Code>(\\w+)</Code>");
-    private static final int TIMELINE_DIGITS = 8;
-    private static final long DEFAULT_SEGMENT_BYTES = 16L << 20;
 
     private static final Pattern PERCENT = Pattern.compile("(?:backup|restore) file .*, (\\d+(?:\\.\\d+)?)%\\)");
 
     private BackrestInfo() {}
 
-    /** @throws IllegalArgumentException when it is no such document */
-    static Stanza parse(String json) {
-        JsonNode document;
-        try {
-            document = MAPPER.readTree(json);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("the output of pgbackrest info is not JSON", e);
-        }
-        var stanza = document.path(0);
-        var archives = new ArrayList<Archive>();
-        stanza.path("db").forEach(system -> archives.add(archive(stanza, system)));
-        return new Stanza(archives, problem(stanza), owner(stanza));
-    }
-
-    private static Optional<StanzaOwner> owner(JsonNode stanza) {
-        return stanza.path("backup")
-                .valueStream()
-                .flatMap(backup -> Stream.of(StanzaOwner.TAKEN_BY, StanzaOwner.TAKEN_OVER_BY)
-                        .flatMap(key ->
-                                annotation(backup, key).flatMap(value -> StanzaOwner.parse(key, value)).stream()))
-                .max(StanzaOwner.PRECEDENCE);
-    }
-
-    private static Archive archive(JsonNode stanza, JsonNode system) {
-        var id = system.path("id").asInt();
-        var backups = new ArrayList<StoredBackup>();
-        of(id, stanza.path("backup"))
-                .forEach(node -> backups.add(new StoredBackup(
-                        backup(node),
-                        timeline(node),
-                        node.path("error").asBoolean(),
-                        annotation(node, BackrestBackup.INSTANCE),
-                        annotation(node, BackrestBackup.FALLBACK))));
-        backups.sort(Comparator.comparing(kept -> kept.backup().endedAt()));
-        return new Archive(
-                system.path("version").asText() + "-" + id,
-                new SystemIdentifier(system.path("system-id").asText()),
-                of(id, stanza.path("archive"))
-                        .map(node -> node.path("max").asText())
-                        .filter(name -> !name.isEmpty() && !name.equals("null"))
-                        .findFirst(),
-                backups,
-                system.path("version").asInt(),
-                of(id, stanza.path("backup"))
-                        .findFirst()
-                        .map(BackrestInfo::segmentBytes)
-                        .orElse(DEFAULT_SEGMENT_BYTES));
-    }
-
-    /** pgBackRest does not list the segment size. It is the one by which the backup's first position lies in its first WAL file. */
-    private static long segmentBytes(JsonNode backup) {
-        var start = Lsn.parse(backup.path("lsn").path("start").asText());
-        var name = backup.path("archive").path("start").asText();
-        return LongStream.concat(
-                        LongStream.of(DEFAULT_SEGMENT_BYTES),
-                        LongStream.rangeClosed(20, 30).map(bits -> 1L << bits))
-                .filter(bytes ->
-                        Quarantine.segmentName(timeline(backup), start, bytes).equals(name))
-                .findFirst()
-                .orElse(DEFAULT_SEGMENT_BYTES);
-    }
-
-    private static Optional<String> annotation(JsonNode backup, String key) {
-        return Optional.ofNullable(backup.path("annotation").path(key).textValue());
-    }
-
-    /** Those of {@code nodes} that belong to that system. */
-    private static Stream<JsonNode> of(int system, JsonNode nodes) {
-        return nodes.valueStream()
-                .filter(node -> node.path("database").path("id").asInt() == system);
-    }
-
-    /** By the name of the last WAL file that the backup needs. */
-    private static Timeline timeline(JsonNode backup) {
-        return new Timeline(
-                Integer.parseInt(backup.path("archive").path("stop").asText().substring(0, TIMELINE_DIGITS), 16));
-    }
-
-    private static Backup backup(JsonNode node) {
-        return new Backup(
-                node.path("label").asText(),
-                type(node.path("type").asText()),
-                Instant.ofEpochSecond(node.path("timestamp").path("start").asLong()),
-                Instant.ofEpochSecond(node.path("timestamp").path("stop").asLong()),
-                node.path("info").path("size").asLong(),
-                node.path("info").path("repository").path("delta").asLong(),
-                Lsn.parse(node.path("lsn").path("start").asText()),
-                Lsn.parse(node.path("lsn").path("stop").asText()));
-    }
-
-    private static BackupType type(String word) {
-        return List.of(BackupType.values()).stream()
-                .filter(type -> type.word().equals(word))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("unknown backup type " + word));
-    }
-
-    /** Of the repository, which knows more than the stanza; pgBackRest before 2.32 speaks of the stanza only. */
-    private static Optional<String> problem(JsonNode stanza) {
+    /** Why pgBackRest cannot read the stanza, by the output of {@code info}; empty if there is none yet. */
+    static Optional<String> problem(String json) throws IOException {
+        var stanza = MAPPER.readTree(json).path(0);
         var status = stanza.path("repo").path(0).path("status");
         var known = status.isMissingNode() ? stanza.path("status") : status;
         return switch (known.path("code").asInt()) {

@@ -1,20 +1,26 @@
 package io.matriarch.agent.postgres.internal.backup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.protocol.spec.Restoration;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,12 +28,19 @@ import java.util.stream.Stream;
 public final class BackrestRepository {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String IO_TIMEOUT = "--io-timeout=15";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** A smaller backup.info can be written twice within the second that its time is given in. */
+    private static final long CACHED_FROM_BYTES = 256 << 10;
 
     private final String name;
     private final Path configuration;
     private final ClusterName cluster;
     private final ProgramRunner commands;
     private final SortedMap<String, WalListing> listings = new TreeMap<>();
+    private volatile Optional<Map.Entry<String, Stanza>> lastInfo = Optional.empty();
+    private volatile Optional<Map.Entry<String, BackupManifest>> lastManifest = Optional.empty();
 
     BackrestRepository(String name, Path configuration, ClusterName cluster, ProgramRunner commands) {
         this.name = name;
@@ -62,13 +75,26 @@ public final class BackrestRepository {
 
     /** The output of a short command. pgBackRest retries a store that is down until its I/O timeout, so that is short too. */
     String ask(String... words) throws IOException {
-        return run(
-                TIMEOUT,
-                Stream.concat(Stream.of("--io-timeout=15"), Stream.of(words)).toList());
+        return outputOf(commands.run(impatient(words), TIMEOUT));
     }
 
-    String run(Duration timeout, List<String> words) throws IOException {
-        return outputOf(commands.run(command(words), timeout));
+    /** The same for output that grows with the repository. */
+    void stream(ProgramRunner.OutputReader reader, String... words) throws IOException {
+        outputOf(commands.stream(impatient(words), Map.of(), TIMEOUT, reader, _ -> {}));
+    }
+
+    private List<String> impatient(String... words) {
+        return command(Stream.concat(Stream.of(IO_TIMEOUT), Stream.of(words)).toList());
+    }
+
+    /** The entries of a directory, by name; a file is its own entry ".". */
+    JsonNode list(String path) throws IOException {
+        return JSON.readTree(ask("--output=json", "repo-ls", path));
+    }
+
+    /** A command that takes longer the more backups there are. */
+    void run(List<String> words) throws IOException {
+        outputOf(commands.runWhileActive(command(words), BackrestFiles.IDLE, _ -> {}));
     }
 
     static String outputOf(Commands.Ran ran) throws IOException {
@@ -83,19 +109,70 @@ public final class BackrestRepository {
     /** Its backups, without the ranges of WAL. */
     public Stanza info() {
         try {
-            return BackrestInfo.parse(ask("--output=json", "info"));
+            var stanza = backups(Optional.empty());
+            return stanza.current().isEmpty()
+                    ? stanza
+                    : stanza.withNewestWal(listing(stanza.current().get()).newest());
         } catch (IOException | IllegalArgumentException unreadable) {
             return Stanza.troubled(String.valueOf(unreadable.getMessage()));
         }
     }
 
-    /** Its backups and WAL. After the rollback of an upgrade a system has several archive directories, and recovery reads all of them. */
-    synchronized Catalog.Repository read() {
-        var stanza = info();
-        var bySystem = stanza.archives().stream()
-                .collect(Collectors.groupingBy(Stanza.Archive::system, LinkedHashMap::new, Collectors.toList()));
-        var archives = new ArrayList<SystemArchive>();
+    private Stanza backups(Optional<Restoration> wanted) throws IOException {
+        var path = "backup/%s/backup.info".formatted(cluster);
+        var file = list(path).path(".");
+        var version = file + " " + Files.getLastModifiedTime(configuration);
+        var known = lastInfo.filter(last -> last.getKey().equals(version) && wanted.isEmpty());
+        if (known.isPresent()) {
+            return known.get().getValue();
+        }
+        var isLarge = file.path("size").asLong() >= CACHED_FROM_BYTES;
         try {
+            var stanza = get(path, () -> new BackupInfoFile(wanted), info -> info::read)
+                    .stanza();
+            if (isLarge && wanted.isEmpty()) {
+                lastInfo = Optional.of(Map.entry(version, stanza));
+            }
+            return stanza;
+        } catch (IOException unreadable) {
+            // pgBackRest tells a stanza that does not exist yet from a damaged one, and explains a wrong passphrase.
+            var problem = isLarge ? Optional.<String>empty() : BackrestInfo.problem(ask("--output=json", "info"));
+            if (problem.isEmpty() && !file.isMissingNode()) {
+                throw unreadable;
+            }
+            return new Stanza(List.of(), problem, Optional.empty(), 0, 0);
+        }
+    }
+
+    /** Reads a file of which pgBackRest keeps a copy, or else that copy. */
+    private <T> T get(String path, Supplier<T> fresh, Function<T, ProgramRunner.OutputReader> reader)
+            throws IOException {
+        var result = fresh.get();
+        try {
+            stream(reader.apply(result), "repo-get", path);
+        } catch (IOException unreadable) {
+            result = fresh.get();
+            stream(reader.apply(result), "repo-get", path + ".copy");
+        }
+        return result;
+    }
+
+    /** One that has listed nothing yet. */
+    WalListing listing(Stanza.Archive archive) {
+        return listing(archive, archive.segmentBytes());
+    }
+
+    private WalListing listing(Stanza.Archive archive, long segmentBytes) {
+        return new WalListing(this, "archive/%s/%s".formatted(cluster, archive.name()), segmentBytes);
+    }
+
+    /** Its backups and WAL. After the rollback of an upgrade a system has several archive directories, and recovery reads all of them. */
+    synchronized Catalog.Repository read(Optional<Restoration> wanted) {
+        try {
+            var stanza = backups(wanted);
+            var bySystem = stanza.archives().stream()
+                    .collect(Collectors.groupingBy(Stanza.Archive::system, LinkedHashMap::new, Collectors.toList()));
+            var archives = new ArrayList<SystemArchive>();
             for (var parts : bySystem.values()) {
                 var described =
                         parts.stream().filter(part -> !part.backups().isEmpty()).findFirst();
@@ -103,10 +180,18 @@ public final class BackrestRepository {
                     archives.add(read(described.get(), parts));
                 }
             }
-            return new Catalog.Repository(name, archives, stanza.trouble());
+            return new Catalog.Repository(
+                    name,
+                    archives,
+                    stanza.trouble(),
+                    Optional.of(stanza.omitted()).filter(some -> some > 0));
         } catch (IOException | IllegalArgumentException unreadable) {
             return new Catalog.Repository(name, List.of(), Optional.of(String.valueOf(unreadable.getMessage())));
         }
+    }
+
+    Catalog.Repository read() {
+        return read(Optional.empty());
     }
 
     private SystemArchive read(Stanza.Archive described, List<Stanza.Archive> parts) throws IOException {
@@ -114,9 +199,8 @@ public final class BackrestRepository {
         var wal = new ArrayList<SystemArchive.WalRun>();
         for (var part : parts.reversed()) {
             var listing = listings.computeIfAbsent(
-                    part.name() + described.system(),
-                    _ -> new WalListing(
-                            this, "archive/%s/%s".formatted(cluster, part.name()), described.segmentBytes()));
+                    part.name() + described.system() + " " + described.segmentBytes(),
+                    _ -> listing(part, described.segmentBytes()));
             listing.refresh();
             forks.addAll(listing.forks());
             wal.addAll(listing.runs());
@@ -130,21 +214,21 @@ public final class BackrestRepository {
                 WalListing.joined(wal));
     }
 
-    /** The locations of a backup's tablespaces, by OID. */
-    public SortedMap<String, Path> tablespacesOf(String label) throws IOException {
-        var backup = new ObjectMapper()
-                .readTree(ask("--output=json", "--set=" + label, "info"))
-                .path(0)
-                .path("backup")
-                .valueStream()
-                .filter(one -> one.path("label").asText().equals(label) && one.has("tablespace"))
-                .findFirst()
-                .orElseThrow(() -> new IOException("cannot read the manifest of backup " + label));
-        var tablespaces = new TreeMap<String, Path>();
-        backup.path("tablespace")
-                .forEach(space -> tablespaces.put(
-                        space.path("oid").asText(),
-                        Path.of(space.path("destination").asText())));
-        return tablespaces;
+    /** The last one is kept, because a plan and its restore both ask. */
+    public BackupManifest manifestOf(String label) throws IOException {
+        var known = lastManifest.filter(last -> last.getKey().equals(label));
+        if (known.isPresent()) {
+            return known.get().getValue();
+        }
+        try {
+            var manifest = get(
+                    "backup/%s/%s/backup.manifest".formatted(cluster, label),
+                    BackupManifest::new,
+                    fresh -> fresh::read);
+            lastManifest = Optional.of(Map.entry(label, manifest));
+            return manifest;
+        } catch (IOException e) {
+            throw new IOException("cannot read the manifest of backup %s: %s".formatted(label, e.getMessage()), e);
+        }
     }
 }

@@ -122,7 +122,7 @@ public final class BackrestRestore {
                 .equals(Optional.of(source.plan().archive().system()));
         try {
             new DataLayout(home.data(), files).prepare(target);
-            recovery.requireSpace();
+            new RestoreCheck(home, source, restoration.target(), false).require();
             copy(recovery, progress);
             recovery.recover(
                     isSameSystem ? new HistoryFiles(home.data(), files).highest() : new Timeline(1),
@@ -146,8 +146,7 @@ public final class BackrestRestore {
 
     private void copy(BackupRecovery recovery, Consumer<Progress> progress) throws IOException {
         var plan = recovery.source().plan();
-        var tablespaces =
-                recovery.source().repository().tablespacesOf(plan.backup().label());
+        var tablespaces = recovery.source().manifest().tablespaces();
         var holdings = replacement.holdings(
                 recovery.target(), tablespaces, plan.archive().major());
         tablespaces.replaceAll((_, location) -> holdings.get(location));

@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class BackupExpiry {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupExpiry.class);
-    private static final Duration TIMEOUT = Duration.ofHours(6);
 
     /** The orchestrator repeats a hold; this covers its restart. */
     private static final Duration HOLD = Duration.ofMinutes(30);
@@ -85,13 +84,13 @@ public final class BackupExpiry {
         }
     }
 
-    /** pgBackRest counts a damaged full backup towards the retention, so a count is raised by those, and a time waits for a sound one. */
+    /** pgBackRest counts a damaged or offline full backup towards the retention, so a count is raised by those, and a time waits for a sound one. */
     public void allow(BackrestRepository repository, Stanza stanza, BackupSpec declared, OwnerCheck check) {
         var retention = Retention.of(BackrestOptions.repository(declared, repository.number()));
         var full = stanza.backups().filter(BackupExpiry::isFull).toList();
-        var damaged = full.stream().filter(SystemArchive.StoredBackup::damaged).count();
+        var damaged = (long) stanza.unsoundFull();
         if (!BackrestOptions.expires(declared)
-                || (retention.byDays() && full.getLast().damaged())
+                || (retention.byDays() && !full.getLast().sound())
                 || followsAnotherSystem(stanza)) {
             return;
         }
@@ -111,7 +110,7 @@ public final class BackupExpiry {
         var own = stanza.current().map(Stanza.Archive::backups).orElse(List.of());
         return stanza.backups().count() > own.size()
                 && own.stream()
-                                .filter(stored -> isFull(stored) && !stored.damaged())
+                                .filter(stored -> isFull(stored) && stored.sound())
                                 .count()
                         <= FIRST_FULL_BACKUPS;
     }
@@ -144,7 +143,7 @@ public final class BackupExpiry {
             if (held.hasPassed()) {
                 try {
                     if (command.getValue().check().stillOwns()) {
-                        repository.run(TIMEOUT, command.getValue().command());
+                        repository.run(command.getValue().command());
                     }
                     due.remove(repository);
                 } catch (IOException e) {

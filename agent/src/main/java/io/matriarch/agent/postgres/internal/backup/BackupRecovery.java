@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.ControlBytes;
 import io.matriarch.agent.postgres.internal.server.DiskSpace;
 import io.matriarch.agent.postgres.internal.server.Durations;
 import io.matriarch.agent.postgres.internal.server.Periodic;
@@ -19,21 +20,20 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.protocol.internal.disk.DiskLimits;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
-import io.matriarch.recovery.internal.ScratchSpace;
+import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.recovery.internal.WalPath;
 import io.matriarch.text.Amounts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -59,7 +59,6 @@ public record BackupRecovery(
 
     public static final String LATER_TABLESPACE = "a tablespace was created after backup";
 
-    private static final Duration LONGEST = Duration.ofDays(2);
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSx");
 
     /**
@@ -90,18 +89,6 @@ public record BackupRecovery(
             "recovery_min_apply_delay=0",
             // ReplayedWal takes the highest file name for the position of replay.
             "wal_recycle=off");
-
-    public void requireSpace() throws IOException {
-        var keepsAll = Files.exists(home.data().resolve("global/pg_control")) && ReplayedWal.isAllKept(home.data());
-        var bytes = source.plan().backup().bytes()
-                + Math.min(
-                        source.plan().walBytes(restoration.target()),
-                        keepsAll ? Long.MAX_VALUE : ScratchSpace.KEPT_WAL_BYTES);
-        var lack = DiskSpace.at(parent()).flatMap(disk -> ScratchSpace.lack(disk, bytes, reserveBytes));
-        if (lack.isPresent()) {
-            throw new IOException(lack.get() + " in " + parent());
-        }
-    }
 
     public static void requireReserve(Path directory, long reserveBytes) throws IOException {
         if (DiskSpace.at(directory)
@@ -136,12 +123,11 @@ public record BackupRecovery(
         tablespaces.forEach((oid, location) -> words.add("--tablespace-map=" + oid + "=" + location));
         words.add("restore");
         Periodic.during(
-                () -> BackrestRepository.outputOf(commands.run(
+                () -> BackrestRepository.outputOf(commands.runWhileActive(
                         source.repository().command(words),
-                        Map.of(),
-                        LONGEST,
+                        BackrestFiles.IDLE,
                         line -> BackrestInfo.share(line).ifPresent(share))),
-                () -> requireReserve(parent(), reserveBytes));
+                this::requireReserves);
     }
 
     /** Those of pgBackRest that say up to where. */
@@ -204,14 +190,14 @@ public record BackupRecovery(
         histories.skipTo(new Timeline(used + 1), Timelines.of(plan.path()));
         var replayed = new ReplayedWal(target, plan.archive().segmentBytes());
         var total = (double) Math.max(1, plan.walBytes(restoration.target()));
-        endWithThisAgent();
+        supplyConfiguration();
         Tablespaces.freeze(target, protectsTablespaces);
-        try {
-            Periodic.during(() -> replay(password), () -> {
+        try (var prefetch = new WalPrefetch(source.repository(), target, files)) {
+            Periodic.during(() -> replay(password, prefetch.restoreCommand()), () -> {
                 replayed.prune()
                         .ifPresent(position -> share.accept(
                                 Math.min(1, position.bytesAheadOf(plan.backup().from()) / total)));
-                requireReserve(parent(), reserveBytes);
+                requireReserves();
             });
         } finally {
             Tablespaces.freeze(target, false);
@@ -236,16 +222,33 @@ public record BackupRecovery(
         return history.begin();
     }
 
-    /** Without the agent nothing would watch the disk. PostgreSQL takes an exit code above 125 for fatal; /proc/1 is missing where processes are hidden. */
-    private void endWithThisAgent() throws IOException {
-        var file = target.resolve("postgresql.auto.conf");
-        var guard = "test -d /proc/%d || test ! -d /proc/1 || exit 126; "
-                .formatted(ProcessHandle.current().pid());
-        Files.writeString(
-                file,
-                Files.readString(file, StandardCharsets.ISO_8859_1)
-                        .replaceAll("(?m)^restore_command = '", "$0" + guard),
-                StandardCharsets.ISO_8859_1);
+    /** Debian keeps the configuration outside the data directory, so a backup from before an adoption may have none. */
+    private void supplyConfiguration() throws IOException {
+        var file = target.resolve("postgresql.conf");
+        if (!Files.exists(file)) {
+            var text = new StringBuilder();
+            ControlBytes.read(target.resolve("global/pg_control"))
+                    .ifPresent(control -> control.settings()
+                            .forEach((name, value) -> text.append(name)
+                                    .append(" = ")
+                                    .append(value)
+                                    .append('\n')));
+            files.write(file, text.toString());
+        }
+    }
+
+    /** The live server's tablespaces are on the same volumes. */
+    private void requireReserves() throws IOException {
+        requireReserve(parent(), reserveBytes);
+        for (var location : Tablespaces.links(target).values()) {
+            requireReserve(
+                    location,
+                    reserveBytes == 0
+                            ? 0
+                            : DiskSpace.at(location)
+                                    .map(disk -> 2 * new DiskLimits(disk.totalBytes()).releaseSlots())
+                                    .orElse(0L));
+        }
     }
 
     /** Removes what pgBackRest has added for the recovery. */
@@ -260,9 +263,14 @@ public record BackupRecovery(
         Files.deleteIfExists(target.resolve("recovery.signal"));
     }
 
-    private void replay(Secret password) throws IOException {
+    private void replay(Secret password, String restoreCommand) throws IOException {
         var words = new ArrayList<>(List.of(programs().of("postgres").toString(), "--single", "-D", target.toString()));
-        Stream.concat(ALONE.stream(), Stream.of("data_directory=" + target, "recovery_target_timeline=" + timeline()))
+        Stream.concat(
+                        ALONE.stream(),
+                        Stream.of(
+                                "data_directory=" + target,
+                                "restore_command=" + restoreCommand,
+                                "recovery_target_timeline=" + timeline()))
                 .forEach(setting -> words.addAll(List.of("-c", setting)));
         words.add("template0");
         var input = target.resolve("restore.sql");
@@ -270,23 +278,22 @@ public record BackupRecovery(
                 input,
                 "ALTER ROLE %s PASSWORD %s\n"
                         .formatted(Configuration.SUPERUSER, Quoting.literal(ScramVerifier.of(password.value()))));
-        var ran = commands.withShortOutput().run(words, input, LONGEST);
+        var ran = commands.withShortOutput().runWhileActive(words, input, BackrestFiles.IDLE);
         Files.delete(input);
         switch (ran) {
             case Commands.Ran.Exited exited
             when exited.succeeded() && !Files.exists(target.resolve("recovery.signal")) -> {}
             case Commands.Ran.Exited exited -> throw new IOException(whyNotRecovered(exited));
             case Commands.Ran.TimedOut _ ->
-                throw new IOException("recovery was cancelled, or took more than " + Durations.text(LONGEST));
+                throw new IOException(
+                        "recovery was cancelled, or did nothing for " + Durations.text(BackrestFiles.IDLE));
             case Commands.Ran.NotStarted(var why) -> throw new IOException(why);
         }
     }
 
     private String whyNotRecovered(Commands.Ran.Exited exited) {
         if (exited.errors().contains("Tablespace/CREATE") && exited.errors().contains("pg_tblspc")) {
-            return LATER_TABLESPACE
-                    + " %s began, and replaying that would write to its location, which may be in use: use a later backup, or a new cluster on other hosts (pg_pitr)"
-                            .formatted(source.plan().backup().label());
+            return laterTablespace(source.plan());
         }
         var said = exited.errors()
                 .lines()
@@ -299,5 +306,11 @@ public record BackupRecovery(
                 + (said.isEmpty()
                         ? "exit code " + exited.code()
                         : String.join("; ", said.subList(Math.max(0, said.size() - 4), said.size())));
+    }
+
+    static String laterTablespace(RestorePlan plan) {
+        return LATER_TABLESPACE
+                + " %s began, and replaying that would write to its location, which may be in use: use a later backup, or a new cluster on other hosts (pg_pitr)"
+                        .formatted(plan.backup().label());
     }
 }

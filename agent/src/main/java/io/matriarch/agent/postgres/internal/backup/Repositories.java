@@ -3,17 +3,21 @@ package io.matriarch.agent.postgres.internal.backup;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.Programs;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -65,6 +69,34 @@ public final class Repositories {
         return all(cluster).stream().filter(Repositories::isDeclared).toList();
     }
 
+    /** Those that a drill or a branch may restore from; without a job, those of a restore. */
+    public List<BackrestRepository> of(ServerSettings settings, Optional<SideJob.Work> job) throws IOException {
+        var cluster = settings.instance().cluster();
+        return switch (job.orElse(null)) {
+            case SideJob.Drill drill ->
+                List.of(declared(cluster).stream()
+                        .skip(drill.repository() - 1L)
+                        .findFirst()
+                        .orElseThrow(() -> new IOException("this host has no repository " + drill.repository())));
+            case SideJob.Branch branch when branch.restoration().isEmpty() -> declared(cluster);
+            case SideJob.Branch _ -> withOtherSite(settings);
+            case null, default -> all(cluster);
+        };
+    }
+
+    private List<BackrestRepository> withOtherSite(ServerSettings settings) throws IOException {
+        var cluster = settings.instance().cluster();
+        var all = new ArrayList<>(all(cluster));
+        for (var own : declared(cluster)) {
+            BackrestFiles.stanzas(settings).stream()
+                    .filter(stanza -> !stanza.equals(cluster))
+                    .forEach(peer -> all.add(opened.computeIfAbsent(
+                            "%s %s %s".formatted(own.configuration(), own.name(), peer),
+                            _ -> new BackrestRepository("peer-" + own.name(), own.configuration(), peer, commands))));
+        }
+        return all;
+    }
+
     private static boolean isDeclared(BackrestRepository repository) {
         return repository.name().startsWith("repo");
     }
@@ -88,7 +120,7 @@ public final class Repositories {
                     .toList()) {
                 var own = linesOf(number, lines);
                 var file = fileOf(backrest, own);
-                files.configure(file, String.join("\n", own) + "\n");
+                files.update(file, String.join("\n", own) + "\n");
                 Files.setLastModifiedTime(file, Files.getLastModifiedTime(backrest.configuration()));
                 names.put(file, "repo" + number);
             }
@@ -138,13 +170,17 @@ public final class Repositories {
     }
 
     /** Reads them side by side. One that takes too long goes on, so that a later call finds its listing cached. */
-    public Catalog read(List<BackrestRepository> repositories, Duration timeout) {
+    public Catalog read(List<BackrestRepository> repositories, Optional<Restoration> wanted, Duration timeout) {
         var deadline = Deadline.in(timeout, ticker);
         var ofFormer = Deadline.in(Collections.min(List.of(timeout, FORMER_TIMEOUT)), ticker);
-        var tasks = repositories.stream().map(this::startReading).toList();
+        var tasks = repositories.stream()
+                .map(repository -> startReading(repository, wanted))
+                .toList();
         var read = IntStream.range(0, tasks.size())
-                .mapToObj(i ->
-                        await(repositories.get(i), tasks.get(i), isDeclared(repositories.get(i)) ? deadline : ofFormer))
+                .mapToObj(i -> await(
+                        repositories.get(i),
+                        tasks.get(i),
+                        repositories.get(i).name().startsWith("former-") ? ofFormer : deadline))
                 .toList();
         var installed = read.stream()
                 .flatMap(repository -> repository.archives().stream())
@@ -156,12 +192,12 @@ public final class Repositories {
         return new Catalog(read, installed, Optional.empty());
     }
 
-    private FutureTask<Catalog.Repository> startReading(BackrestRepository repository) {
+    private FutureTask<Catalog.Repository> startReading(BackrestRepository repository, Optional<Restoration> wanted) {
         var running = overdue.get(repository);
-        if (running != null && !running.isDone()) {
+        if (running != null && !running.isDone() && wanted.isEmpty()) {
             return running;
         }
-        var task = new FutureTask<>(repository::read);
+        var task = new FutureTask<>(() -> repository.read(wanted));
         Thread.ofVirtual().name("catalog").start(task);
         return task;
     }

@@ -9,6 +9,7 @@ import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.recovery.internal.RestorePlanner;
 import io.matriarch.recovery.internal.TimelineLog;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -18,10 +19,15 @@ import java.util.Optional;
 /** Finds the backups that lead to a recovery target, in the repositories of this host. */
 public record RestoreSources(Repositories repositories, DataInspection inspection) {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(30);
+    /** Each command of a listing ends when it stalls. */
+    private static final Duration TIMEOUT = Duration.ofDays(365);
 
     /** A plan, and the repository that it means. */
-    public record Source(BackrestRepository repository, RestorePlan plan) {}
+    public record Source(BackrestRepository repository, RestorePlan plan) {
+        public BackupManifest manifest() throws IOException {
+            return repository.manifestOf(plan.backup().label());
+        }
+    }
 
     /**
      * The best first; never none.
@@ -43,7 +49,7 @@ public record RestoreSources(Repositories repositories, DataInspection inspectio
                 .stream()
                 .toList());
         var catalogs = new LinkedHashMap<InstanceId, Catalog>();
-        catalogs.put(self, repositories.read(among, TIMEOUT));
+        catalogs.put(self, repositories.read(among, Optional.of(restoration), TIMEOUT));
         var planner = new RestorePlanner(
                 catalogs, log, archive -> system.map(archive.system()::equals).orElse(true));
         return switch (planner.plan(restoration)) {
@@ -55,5 +61,19 @@ public record RestoreSources(Repositories repositories, DataInspection inspectio
                                 .map(one -> new Source(one, plan)))
                         .toList();
         };
+    }
+
+    /** The oldest of those that has all tablespaces of {@code data}, else the newest. A manifest can be large, so few are read. */
+    public static Source oldestWithAllTablespaces(List<Source> newestFirst, Path data) throws IOException {
+        var has = 0;
+        for (var lacks = newestFirst.size(); lacks - has > 1; ) {
+            var tried = lacks == newestFirst.size() ? lacks - 1 : (has + lacks) / 2;
+            if (newestFirst.get(tried).manifest().lacks(data).isEmpty()) {
+                has = tried;
+            } else {
+                lacks = tried;
+            }
+        }
+        return newestFirst.get(has);
     }
 }

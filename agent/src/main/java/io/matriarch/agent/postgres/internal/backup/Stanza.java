@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres.internal.backup;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.internal.backup.SystemArchive.StoredBackup;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,8 +15,11 @@ import java.util.stream.Stream;
  * @param archives one for each system, oldest first; WAL comes into the last
  * @param trouble why nothing more is known
  * @param owner empty if no backup names one
+ * @param omitted how many backups {@link BackupSelection} has left out
+ * @param unsoundFull how many full backups are damaged or unusable, the omitted ones included
  */
-public record Stanza(List<Archive> archives, Optional<String> trouble, Optional<StanzaOwner> owner) {
+public record Stanza(
+        List<Archive> archives, Optional<String> trouble, Optional<StanzaOwner> owner, int omitted, int unsoundFull) {
 
     public Stanza {
         archives = List.copyOf(archives);
@@ -42,7 +46,14 @@ public record Stanza(List<Archive> archives, Optional<String> trouble, Optional<
 
     /** Of which nothing is known but why. */
     static Stanza troubled(String trouble) {
-        return new Stanza(List.of(), Optional.of(trouble), Optional.empty());
+        return new Stanza(List.of(), Optional.of(trouble), Optional.empty(), 0, 0);
+    }
+
+    Stanza withNewestWal(Optional<String> name) {
+        var all = new ArrayList<>(archives);
+        var last = all.removeLast();
+        all.add(new Archive(last.name(), last.system(), name, last.backups(), last.major(), last.segmentBytes()));
+        return new Stanza(all, trouble, owner, omitted, unsoundFull);
     }
 
     /** Those of all systems. */
@@ -67,7 +78,7 @@ public record Stanza(List<Archive> archives, Optional<String> trouble, Optional<
                         ours.filter(system -> !system.equals(there.system())).isEmpty());
         return new ArchiveReport(
                 archive.map(Archive::backups).orElse(List.of()).stream()
-                        .filter(stored -> !stored.damaged())
+                        .filter(StoredBackup::sound)
                         .map(StoredBackup::backup)
                         .toList(),
                 archive.flatMap(Archive::newestWal),

@@ -14,6 +14,7 @@ import io.matriarch.protocol.internal.backup.SystemArchive;
 import java.io.IOException;
 import java.io.Serial;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -155,7 +156,7 @@ public final class StanzaOwnership {
             var newest = stanza.backups().map(stored -> stored.backup().label()).max(Comparator.naturalOrder());
             if (newest.isPresent()) {
                 var owner = new StanzaOwner(generation(stanza) + 1, gate.id(), false);
-                repository.ask("--set=" + newest.get(), owner.annotation(), "annotate");
+                repository.run(List.of("--set=" + newest.get(), owner.annotation(), "annotate"));
             }
             gate.record(repository, gate.id());
             LOG.info("took over the stanza in {}", repository.name());

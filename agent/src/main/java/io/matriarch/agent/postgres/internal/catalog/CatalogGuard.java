@@ -266,7 +266,7 @@ public final class CatalogGuard {
                 ALTER DATABASE postgres ALLOW_CONNECTIONS true
                 """);
         LOG.warn("restoring the role and the database postgres in single-user mode");
-        var ran = commands.run(
+        var ran = commands.runWhileActive(
                 List.of(
                         programs.of("postgres").toString(),
                         "--single",

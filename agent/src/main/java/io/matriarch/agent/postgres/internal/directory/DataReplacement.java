@@ -142,17 +142,23 @@ public final class DataReplacement {
      */
     public SortedMap<Path, Path> holdings(Path fresh, Map<String, Path> locations, int major) throws IOException {
         new DataLayout(data, files).prepare(fresh);
-        var links = Tablespaces.links(data);
         var holdings = new TreeMap<Path, Path>();
-        for (var source : locations.entrySet()) {
-            var location = Optional.ofNullable(
-                            links.get(data.resolve("pg_tblspc").resolve(source.getKey())))
-                    .filter(own -> own.isAbsolute() && Files.isDirectory(own) && !locations.containsValue(own))
-                    .orElse(source.getValue());
-            tablespaces.requireUsable(location, major, all());
-            holdings.put(source.getValue(), tablespaces.holding(location, fresh));
+        for (var own : onThisHost(data, locations).entrySet()) {
+            tablespaces.requireUsable(own.getValue(), major, all());
+            holdings.put(locations.get(own.getKey()), tablespaces.holding(own.getValue(), fresh));
         }
         return holdings;
+    }
+
+    /** Where the tablespaces that have those locations on their source lie here, by OID. */
+    public static Map<String, Path> onThisHost(Path data, Map<String, Path> locations) throws IOException {
+        var links = Tablespaces.links(data);
+        var here = new TreeMap<>(locations);
+        here.replaceAll((oid, source) -> Optional.ofNullable(
+                        links.get(data.resolve("pg_tblspc").resolve(oid)))
+                .filter(own -> own.isAbsolute() && Files.isDirectory(own) && !locations.containsValue(own))
+                .orElse(source));
+        return here;
     }
 
     /** Whether a data directory was put aside, or is being built. */

@@ -26,7 +26,7 @@ public record GivenUpFile(Home home, ServerFiles files, Postmaster postmaster) {
 
     /** Reloads in any case: the last agent may have ended between writing the file and the reload. */
     public void write(String value) throws IOException {
-        files.configure(file(home), line(value));
+        files.update(file(home), line(value));
         postmaster.signal(Signal.HUP);
     }
 

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -51,6 +52,7 @@ public final class DiskGuard implements AutoCloseable {
     private static final Duration IDLE = Duration.ofSeconds(10);
 
     private static final Duration QUERY = Duration.ofMillis(500);
+    private static final Duration LONGEST_LISTING = Duration.ofSeconds(16);
     private static final Duration CHECKPOINT = Duration.ofMinutes(10);
     private static final Duration BETWEEN_CHECKPOINTS = Duration.ofSeconds(1);
     private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
@@ -79,6 +81,7 @@ public final class DiskGuard implements AutoCloseable {
     private Optional<Thread> checkpoint = Optional.empty();
     private Deadline nextWarning;
     private Deadline allReconnecting;
+    private Duration listing = QUERY;
     private boolean mustReload;
     /** Whether the server has not answered since it was started or promoted on a filling disk. */
     private boolean restarted;
@@ -196,10 +199,19 @@ public final class DiskGuard implements AutoCloseable {
         lastRole = role;
         var asks = role != Role.STOPPED && measured.stream().anyMatch(DiskPolicy.Volume::dependsOnWal);
         return new DiskPolicy.Input(
-                measured,
-                role,
-                mayRefuse(),
-                asks ? sql.ask(QUERY, DiskQueries::wal).toOptional().map(this::withReconnecting) : Optional.empty());
+                measured, role, mayRefuse(), asks ? retention().map(this::withReconnecting) : Optional.empty());
+    }
+
+    /** The query lists pg_wal. After a timeout it gets twice the time, but only once the write barrier no longer waits for this thread. */
+    private Optional<WalRetention> retention() {
+        var mayWait = !mayRefuse()
+                || !state.episodes().values().stream()
+                        .allMatch(episode -> episode.fullSince().isEmpty());
+        var answer = sql.ask(mayWait ? listing : QUERY, DiskQueries::wal).toOptional();
+        if (answer.isEmpty()) {
+            listing = Collections.min(List.of(listing.multipliedBy(2), LONGEST_LISTING));
+        }
+        return answer;
     }
 
     private WalRetention withReconnecting(WalRetention wal) {

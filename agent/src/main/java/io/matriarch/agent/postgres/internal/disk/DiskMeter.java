@@ -76,7 +76,9 @@ final class DiskMeter {
                 volume.holdsWal(),
                 reserve,
                 untilFull,
-                DiskCause.of(List.of(firstAtRisk, withSpace), latest, limits));
+                volume.lacksInodes()
+                        ? Optional.of(DiskCause.INODES)
+                        : DiskCause.of(List.of(firstAtRisk, withSpace), latest, limits));
     }
 
     private Optional<Duration> forecast(boolean isLow) {

@@ -14,13 +14,13 @@ final class DiskQueries {
                        - ('x' || right(o.name, 8))::bit(32)::bigint * e.segment AS bytes,
                    e.segment, (SELECT sourcefile LIKE '%.auto.conf' FROM pg_settings WHERE name = 'max_slot_wal_keep_size') AS altered,
                    pg_size_bytes(current_setting('wal_keep_size')) AS keep,
-                   e.segment * (SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name ~ '^.{24}[.]ready$') AS unarchived,
+                   e.segment * (SELECT count(*) FROM pg_ls_dir('pg_wal/archive_status') name WHERE substr(name, 25) = '.ready') AS unarchived,
                    s.slot_name, e.lsn - s.restart_lsn AS retained, s.active,
                    translate(lower(current_setting('synchronous_standby_names')), '-', '_') ~ ('"' || s.slot_name || '[@"]') AS synchronous
             FROM (SELECT CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
                               ELSE pg_current_wal_lsn() END AS lsn,
                          pg_size_bytes(current_setting('wal_segment_size')) AS segment) e
-            CROSS JOIN (SELECT min(substr(name, 9) COLLATE "C") AS name FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$') o
+            CROSS JOIN (SELECT min(substr(name, 9) COLLATE "C") AS name FROM pg_ls_dir('pg_wal') name WHERE name ~ '^[0-9A-F]{24}$') o
             LEFT JOIN pg_replication_slots s ON s.restart_lsn IS NOT NULL AND s.wal_status <> 'lost'
             ORDER BY s.slot_name""";
 

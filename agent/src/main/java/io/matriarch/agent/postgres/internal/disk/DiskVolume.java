@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres.internal.disk;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerLog;
 import io.matriarch.agent.postgres.internal.server.DiskSpace;
+import io.matriarch.agent.postgres.internal.server.Inodes;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.disk.internal.DiskCause;
 import io.matriarch.disk.internal.DiskPolicy;
@@ -26,9 +27,10 @@ import java.util.stream.Stream;
 /**
  * A file system that the server writes to.
  *
+ * @param lacksInodes whether the free bytes of {@code disk} stand for its last inodes
  * @param directories the server's on it, links resolved, by {@link DiskReport.Volume#name}
  */
-record DiskVolume(Home home, Object device, Disk disk, Map<String, Path> directories) {
+record DiskVolume(Home home, Object device, Disk disk, boolean lacksInodes, Map<String, Path> directories) {
 
     private static final String TABLESPACE = "tablespace ";
     private static final String DEFAULT_TABLESPACE_OID = "1663";
@@ -51,14 +53,24 @@ record DiskVolume(Home home, Object device, Disk disk, Map<String, Path> directo
             var disk = DiskSpace.at(entry.getValue()).filter(found -> found.totalBytes() > 0);
             if (disk.isPresent()) {
                 var path = entry.getValue().toRealPath();
+                var usable = new Disk(
+                        Math.min(disk.get().freeBytes(), inodesAsBytes(path, disk.get())),
+                        disk.get().totalBytes());
                 volumes.computeIfAbsent(
                                 Files.getAttribute(path, "unix:dev"),
-                                device -> new DiskVolume(home, device, disk.get(), new LinkedHashMap<>()))
+                                device -> new DiskVolume(
+                                        home, device, usable, !usable.equals(disk.get()), new LinkedHashMap<>()))
                         .directories()
                         .put(entry.getKey(), path);
             }
         }
         return List.copyOf(volumes.values());
+    }
+
+    private static long inodesAsBytes(Path directory, Disk disk) {
+        return Inodes.at(directory)
+                .map(inodes -> inodes.asBytes(disk.totalBytes()))
+                .orElse(Long.MAX_VALUE);
     }
 
     String name() {
@@ -71,7 +83,8 @@ record DiskVolume(Home home, Object device, Disk disk, Map<String, Path> directo
 
     /** Whether it is gone, or its free space differs from {@link #disk} by a thousandth or more. */
     boolean hasChanged() {
-        var free = directories.values().iterator().next().toFile().getUsableSpace();
+        var directory = directories.values().iterator().next();
+        var free = Math.min(directory.toFile().getUsableSpace(), inodesAsBytes(directory, disk));
         return Math.abs(free - disk.freeBytes()) >= disk.freeBytes() / 1_000;
     }
 

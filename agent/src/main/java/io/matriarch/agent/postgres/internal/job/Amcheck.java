@@ -3,11 +3,15 @@ package io.matriarch.agent.postgres.internal.job;
 import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.ShortLines;
 import io.matriarch.agent.postgres.internal.server.SuperuserSession;
+import io.matriarch.protocol.internal.job.JobResult;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -21,8 +25,12 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
 
     static final String APPLICATION = "matriarch-check";
     static final int NICENESS = 19;
+
+    /** Without any progress; pg_amcheck shows none within one relation. */
     static final Duration LONGEST = Duration.ofDays(7);
 
+    private static final int LONGEST_LINE = 4_096;
+    private static final Pattern ENTRY = Pattern.compile("(heap table|btree index) \"");
     private static final Pattern PERCENT = Pattern.compile("\\((\\d+)%\\)");
 
     /** In verbose mode an error has its SQLSTATE. */
@@ -107,12 +115,36 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
                 SuperuserSession.SUPERUSER_OPTIONS
                         + " -c lc_messages=C -c client_connection_check_interval=1s -c session_replication_role=replica -c ignore_checksum_failure=off -c zero_damaged_pages=off"
                         + (programs.major() >= 17 ? " -c transaction_timeout=0" : ""));
-        return exitOf(run.directory().commands(NICENESS).run(words, environment, LONGEST, line -> {
-            shareIn(line).ifPresent(run::progress);
-            if (line.contains("skipping database")) {
-                skipped.set(Optional.of(line));
+        var kept = new StringBuilder();
+        var exited = exitOf(run.directory().commands(NICENESS).stream(
+                words, environment, LONGEST, output -> condense(output, isInUse, kept), line -> {
+                    shareIn(line).ifPresent(run::progress);
+                    if (line.contains("skipping database")) {
+                        skipped.set(Optional.of(line));
+                    }
+                }));
+        return new Commands.Ran.Exited(exited.code(), kept.toString(), exited.errors());
+    }
+
+    /** Keeps the first entries of each kind, so that the errors of many partitions cannot hide damage. */
+    static void condense(InputStream output, boolean isInUse, StringBuilder kept) throws IOException {
+        var counts = new HashMap<List<Boolean>, Integer>();
+        var lines = ShortLines.of(output, LONGEST_LINE);
+        for (var line = lines.readLine(); line != null; ) {
+            var next = lines.readLine();
+            var entry = line + "\n" + (next == null || ENTRY.matcher(next).lookingAt() ? "" : next + "\n");
+            if (ENTRY.matcher(line).lookingAt()) {
+                var report = Report.parse(entry, isInUse);
+                var kind = List.of(
+                        report.damage().isEmpty(),
+                        report.unchecked().isEmpty(),
+                        UNDEFINED_NAME.matcher(entry).find());
+                if (counts.merge(kind, 1, Integer::sum) <= JobResult.MOST_FINDINGS) {
+                    kept.append(entry);
+                }
             }
-        }));
+            line = next;
+        }
     }
 
     /** By the last percentage in a line of {@code --progress}, of 1. */

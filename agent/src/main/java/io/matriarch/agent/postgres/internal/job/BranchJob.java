@@ -18,6 +18,7 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,13 +45,12 @@ record BranchJob(JobRun run) {
 
     void perform(SideJob.Branch branch) throws IOException {
         freePort(branch);
-        var repositories = run.host().sources().repositories();
-        var cluster = run.settings().instance().cluster();
+        var repositories = run.host().sources().repositories().of(run.settings(), Optional.of(branch));
         var copy = new CopyRestore(run, NICENESS);
         if (branch.restoration().isPresent()) {
-            copy.to(repositories.all(cluster), branch.restoration().get());
+            copy.to(repositories, branch.restoration().get());
         } else {
-            copy.toPresent(repositories.declared(cluster), false);
+            copy.toPresent(repositories, false);
         }
         run.begin("opening");
         var server = new CopyServer(run, NICENESS);

@@ -142,7 +142,7 @@ record CheckJob(JobRun run) {
                         : List.of("--format=tar", "--pgdata=-"));
         var exited = Amcheck.exitOf(run.directory()
                 .commands(Amcheck.NICENESS)
-                .run(words, environment, Amcheck.LONGEST, line -> {
+                .runWhileActive(words, environment, Amcheck.LONGEST, line -> {
                     Amcheck.shareIn(line).ifPresent(run::progress);
                     if (line.contains("checksum verification failed")) {
                         run.found(line.substring(line.indexOf("checksum")));

@@ -2,9 +2,9 @@ package io.matriarch.agent.postgres.internal.job;
 
 import io.matriarch.agent.postgres.internal.backup.BackrestRepository;
 import io.matriarch.agent.postgres.internal.backup.BackupRecovery;
+import io.matriarch.agent.postgres.internal.backup.RestoreCheck;
 import io.matriarch.agent.postgres.internal.backup.RestoreSources;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
-import io.matriarch.agent.postgres.internal.server.Tablespaces;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.job.JobResult;
@@ -41,7 +41,10 @@ record CopyRestore(JobRun run, int niceness) {
                 Optional.empty(),
                 timeline,
                 false);
-        var source = oldest ? oldestWithAllTablespaces(sources) : sources.getFirst();
+        var source = oldest
+                ? RestoreSources.oldestWithAllTablespaces(
+                        sources, run.host().home().data())
+                : sources.getFirst();
         try {
             restore(source, target);
         } catch (IOException e) {
@@ -66,21 +69,6 @@ record CopyRestore(JobRun run, int niceness) {
         return run.host().sources().leadingTo(run.settings().instance(), among, restoration);
     }
 
-    private RestoreSources.Source oldestWithAllTablespaces(List<RestoreSources.Source> newestFirst) throws IOException {
-        var inUse = Tablespaces.links(run.host().home().data()).keySet().stream()
-                .map(link -> link.getFileName().toString())
-                .toList();
-        for (var source : newestFirst.reversed()) {
-            if (source.repository()
-                    .tablespacesOf(source.plan().backup().label())
-                    .keySet()
-                    .containsAll(inUse)) {
-                return source;
-            }
-        }
-        return newestFirst.getFirst();
-    }
-
     private void restore(RestoreSources.Source source, Restoration restoration) throws IOException {
         var directory = run.directory();
         var backup = source.plan().backup();
@@ -92,8 +80,8 @@ record CopyRestore(JobRun run, int niceness) {
                 restoration,
                 directory.data(),
                 directory.reserveBytes());
-        recovery.requireSpace();
-        var tablespaces = source.repository().tablespacesOf(backup.label());
+        new RestoreCheck(run.host().home(), source, restoration.target(), true).require();
+        var tablespaces = source.manifest().tablespaces();
         tablespaces.replaceAll((oid, _) -> directory.root().resolve("tablespace-" + oid));
         try {
             run.begin("restoring");

@@ -8,8 +8,8 @@ import io.matriarch.protocol.internal.job.SideJob;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Restores from one repository to the present, and checks the copy. */
 record DrillJob(JobRun run, SideJob.Drill drill) {
@@ -18,16 +18,8 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
 
     void perform() throws IOException {
         var directory = run.directory();
-        var repository = run
-                .host()
-                .sources()
-                .repositories()
-                .declared(run.settings().instance().cluster())
-                .stream()
-                .skip(drill.repository() - 1L)
-                .findFirst()
-                .orElseThrow(() -> new IOException("this host has no repository " + drill.repository()));
-        new CopyRestore(run, Amcheck.NICENESS).toPresent(List.of(repository), drill.oldest());
+        var repositories = run.host().sources().repositories().of(run.settings(), Optional.of(drill));
+        new CopyRestore(run, Amcheck.NICENESS).toPresent(repositories, drill.oldest());
         var server = new CopyServer(run, Amcheck.NICENESS);
         verifyChecksums(server.programs());
         server.startPrivate();
@@ -57,7 +49,7 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
                 "--pgdata=" + run.directory().data());
         var exited = Amcheck.exitOf(run.directory()
                 .commands(Amcheck.NICENESS)
-                .run(words, Map.of(), Amcheck.LONGEST, line -> {
+                .runWhileActive(words, Amcheck.LONGEST, line -> {
                     Amcheck.shareIn(line).ifPresent(run::progress);
                     // Half of the findings are left for pg_amcheck, which names the relations.
                     if (line.contains("checksum verification failed")

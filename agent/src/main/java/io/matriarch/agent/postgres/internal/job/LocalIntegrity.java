@@ -4,15 +4,21 @@ import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.IntegrityWork;
 import io.matriarch.agent.postgres.internal.backup.ArchiveWatch;
 import io.matriarch.agent.postgres.internal.backup.Archiver;
+import io.matriarch.agent.postgres.internal.backup.BackrestRepository;
 import io.matriarch.agent.postgres.internal.backup.BackupExpiry;
+import io.matriarch.agent.postgres.internal.backup.RestoreCheck;
+import io.matriarch.agent.postgres.internal.backup.RestoreSources;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.RestoreQuery;
 import io.matriarch.protocol.internal.job.JobOrders;
+import io.matriarch.protocol.internal.job.SideJob;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -30,9 +36,6 @@ public final class LocalIntegrity implements IntegrityWork {
     private static final Duration INTERVAL = Duration.ofSeconds(3);
     private static final Duration ARCHIVING = Duration.ofSeconds(15);
     private static final Duration LISTING = Duration.ofSeconds(30);
-
-    /** Keeps a catalog within the size of a message. */
-    private static final int MOST_BACKUPS = 400;
 
     private static final String LAST_FAILURE = """
         SELECT (extract(epoch FROM checksum_last_failure) * 1000)::bigint || ' ' || coalesce('database ' || datname, 'a shared catalog')
@@ -126,16 +129,41 @@ public final class LocalIntegrity implements IntegrityWork {
 
     @Override
     public Catalog catalog(ServerSettings settings, boolean archivesFirst) {
+        return catalog(settings, archivesFirst, Optional.empty());
+    }
+
+    @Override
+    public Catalog catalog(ServerSettings settings, boolean archivesFirst, Optional<RestoreQuery> query) {
         if (archivesFirst) {
             archiveLatest(settings, ARCHIVING);
         }
         var repositories = host.sources().repositories();
         try {
-            return repositories
-                    .read(repositories.all(settings.instance().cluster()), LISTING)
-                    .thinned(MOST_BACKUPS);
+            var among = repositories.of(settings, query.flatMap(RestoreQuery::job));
+            return query.filter(RestoreQuery::checks)
+                    .map(asked -> new Catalog(List.of(), List.of(), Optional.empty(), obstacle(settings, among, asked)))
+                    .orElseGet(() -> repositories.read(among, query.map(RestoreQuery::restoration), LISTING));
         } catch (IOException e) {
             return Catalog.unknown(ServerFiles.describe(e));
+        }
+    }
+
+    private Optional<String> obstacle(ServerSettings settings, List<BackrestRepository> among, RestoreQuery asked) {
+        try {
+            var sources = host.sources().leadingTo(settings.instance(), among, asked.restoration());
+            var source = asked.job().orElse(null) instanceof SideJob.Drill drill && drill.oldest()
+                    ? RestoreSources.oldestWithAllTablespaces(
+                            sources, host.home().data())
+                    : sources.getFirst();
+            new RestoreCheck(
+                            host.home(),
+                            source,
+                            asked.restoration().target(),
+                            asked.job().isPresent())
+                    .require();
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(ServerFiles.describe(e));
         }
     }
 

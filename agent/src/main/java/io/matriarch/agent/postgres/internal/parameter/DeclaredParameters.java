@@ -172,7 +172,7 @@ public final class DeclaredParameters {
     /** The server has started with what is in its configuration. */
     private void areProven() {
         try {
-            files.configure(proven, Files.readString(present));
+            files.update(proven, Files.readString(present));
         } catch (IOException e) {
             LOG.warn("cannot save the parameters that PostgreSQL started with: {}", e.getMessage());
         }

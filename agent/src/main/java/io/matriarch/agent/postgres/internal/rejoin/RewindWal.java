@@ -5,12 +5,12 @@ import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.wal.LeaderHistory;
 import io.matriarch.agent.postgres.internal.wal.WalFiles;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Collections;
-import java.util.Comparator;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,19 +42,21 @@ public final class RewindWal implements AutoCloseable {
 
     /** Copies the leader's segments that are older than all here, newest first, for as long as it has them. */
     public void fetchOlder(LeaderHistory leader) throws IOException {
-        var here = WalFiles.segmentsIn(wal, segmentBytes).values();
-        var oldest = Math.min(forkSegment, here.isEmpty() ? forkSegment : Collections.min(here));
-        var older = leader.walFiles().stream()
-                .filter(name -> WalFiles.segmentOf(name, segmentBytes)
-                        .filter(number -> number < oldest)
-                        .isPresent())
-                .sorted(Comparator.reverseOrder())
-                .toList();
+        long oldest;
+        try (var entries = Files.list(wal)) {
+            oldest = entries.flatMap(file -> segmentOf(file).stream()).reduce(forkSegment, Math::min);
+        }
+        var older = leader.segmentsBefore(
+                WalFiles.fileName(new Timeline(1), oldest, segmentBytes).substring(8));
         for (var name : older) {
             if (!fetch(leader, name)) {
                 return;
             }
         }
+    }
+
+    private Optional<Long> segmentOf(Path file) {
+        return WalFiles.segmentOf(file.getFileName().toString(), segmentBytes);
     }
 
     private boolean fetch(LeaderHistory leader, String name) throws IOException {
@@ -79,11 +81,11 @@ public final class RewindWal implements AutoCloseable {
 
     /** Makes a hard link to each segment before the divergence, which takes neither time nor space. */
     public void preserve() {
-        try {
+        try (var entries = Files.newDirectoryStream(wal)) {
             files.directory(aside);
-            for (var segment : WalFiles.segmentsIn(wal, segmentBytes).entrySet()) {
-                if (segment.getValue() < forkSegment) {
-                    Files.createLink(aside.resolve(segment.getKey()), wal.resolve(segment.getKey()));
+            for (var file : entries) {
+                if (segmentOf(file).orElse(forkSegment) < forkSegment) {
+                    Files.createLink(aside.resolve(file.getFileName()), file);
                 }
             }
         } catch (IOException e) {
@@ -96,8 +98,8 @@ public final class RewindWal implements AutoCloseable {
     /** Puts back the preserved segments that recovery needs and pg_rewind has deleted. */
     public void putBack(ControlFile rewound) throws IOException {
         var first = WalFiles.recoveryStart(data, rewound).value() / segmentBytes;
-        for (var segment : WalFiles.segmentsIn(aside, segmentBytes).entrySet()) {
-            if (segment.getValue() >= first && !Files.exists(wal.resolve(segment.getKey()))) {
+        for (var segment : WalFiles.segmentsFrom(first, aside, segmentBytes).entrySet()) {
+            if (!Files.exists(wal.resolve(segment.getKey()))) {
                 Files.move(aside.resolve(segment.getKey()), wal.resolve(segment.getKey()));
             }
         }

@@ -11,15 +11,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Runs programs to their end. Never hand a secret to it: arguments and environment can be read by others. */
 public final class ProgramRunner {
 
-    /** An answer is of use only as a whole: pgBackRest's about its backups has half a thousand characters for each, and more. */
-    private static final int MOST_OUTPUT = 64 << 20;
+    /** Output that grows with age or size is {@linkplain #stream streamed} instead. */
+    private static final int MOST_OUTPUT = 4 << 20;
+
+    /** What is left in the pipe of a program that has ended is read within this time. */
+    private static final Duration LAST_OUTPUT = Duration.ofSeconds(30);
 
     private static final int SHORT_OUTPUT = 256 << 10;
 
@@ -69,6 +75,57 @@ public final class ProgramRunner {
         return run(words, Map.of(), NO_INPUT, process -> awaitWhileActive(process, idle), errorLine);
     }
 
+    public Ran runWhileActive(
+            List<String> words, Map<String, String> environment, Duration idle, Consumer<String> errorLine) {
+        return run(words, environment, NO_INPUT, process -> awaitWhileActive(process, idle), errorLine);
+    }
+
+    public Ran runWhileActive(List<String> words, Path input, Duration idle) {
+        return run(words, Map.of(), input, process -> awaitWhileActive(process, idle), _ -> {});
+    }
+
+    /** Takes the output of a program as it comes, on another thread. */
+    @FunctionalInterface
+    public interface OutputReader {
+        void read(InputStream output) throws IOException;
+    }
+
+    /**
+     * As {@link #runWhileActive}, and keeps none of its output.
+     *
+     * @throws IOException if the program has succeeded, and {@code reader} has not
+     */
+    public Ran stream(
+            List<String> words,
+            Map<String, String> environment,
+            Duration idle,
+            OutputReader reader,
+            Consumer<String> errorLine)
+            throws IOException {
+        var read = new CompletableFuture<Boolean>();
+        var ran = run(
+                words, environment, NO_INPUT, process -> awaitWhileActive(process, idle), errorLine, (output, _) -> {
+                    try {
+                        reader.read(output);
+                        read.complete(true);
+                    } catch (IOException | RuntimeException e) {
+                        read.completeExceptionally(e);
+                    }
+                    read(output, 1, _ -> {});
+                });
+        if (ran instanceof Ran.Exited exited) {
+            try {
+                read.orTimeout(LAST_OUTPUT.toSeconds(), TimeUnit.SECONDS).join();
+            } catch (CompletionException e) {
+                if (exited.succeeded()) {
+                    throw new IOException(
+                            "cannot read the output of %s: %s".formatted(words.getFirst(), e.getCause()), e);
+                }
+            }
+        }
+        return ran;
+    }
+
     /** Waits for a process; false when it is to be killed. */
     @FunctionalInterface
     private interface Wait {
@@ -102,6 +159,16 @@ public final class ProgramRunner {
 
     private Ran run(
             List<String> words, Map<String, String> environment, Path input, Wait wait, Consumer<String> errorLine) {
+        return run(words, environment, input, wait, errorLine, (stream, kept) -> read(stream, mostOutput, kept::add));
+    }
+
+    private Ran run(
+            List<String> words,
+            Map<String, String> environment,
+            Path input,
+            Wait wait,
+            Consumer<String> errorLine,
+            BiConsumer<InputStream, Tail> outputReader) {
         var program = Path.of(words.getFirst()).getFileName().toString();
         Process process;
         try {
@@ -112,7 +179,7 @@ public final class ProgramRunner {
         var output = new Tail(mostOutput);
         var errors = new Tail(MOST_ERRORS);
         var readers = List.of(
-                Thread.startVirtualThread(() -> read(process.getInputStream(), mostOutput, output::add)),
+                Thread.startVirtualThread(() -> outputReader.accept(process.getInputStream(), output)),
                 Thread.startVirtualThread(() -> read(process.getErrorStream(), MOST_ERRORS, line -> {
                     errors.add(line);
                     errorLine.accept(line);

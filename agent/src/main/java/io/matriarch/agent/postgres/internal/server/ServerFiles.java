@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -92,9 +93,21 @@ public final class ServerFiles {
      * a loss of power, and the disk is not waited for.
      */
     public void configure(Path file, String text) throws IOException {
-        if (!Files.exists(file) || !Files.readString(file).equals(text)) {
+        if (!holds(file, text)) {
             Files.move(fresh(file, text), file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         }
+    }
+
+    /** As {@link #write}, unless the file has that text already. */
+    public void update(Path file, String text) throws IOException {
+        if (!holds(file, text)) {
+            write(file, text);
+        }
+    }
+
+    /** A loss of power can leave bytes that are no UTF-8. */
+    private static boolean holds(Path file, String text) throws IOException {
+        return Files.exists(file) && Arrays.equals(Files.readAllBytes(file), text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Makes an empty file that somebody is waiting for; it may be lost with the power, as the one who waits is. */
@@ -134,9 +147,12 @@ public final class ServerFiles {
 
     /** The bytes of all files below, as of now; files come and go meanwhile. */
     public static long size(Path directory) {
-        try (Stream<Path> tree = Files.walk(directory)) {
-            return tree.mapToLong(ServerFiles::sizeOrZero).sum();
-        } catch (IOException | UncheckedIOException changedMeanwhile) {
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            return sizeOrZero(directory);
+        }
+        try (var entries = Files.list(directory)) {
+            return entries.mapToLong(ServerFiles::size).sum();
+        } catch (IOException | UncheckedIOException gone) {
             return 0;
         }
     }

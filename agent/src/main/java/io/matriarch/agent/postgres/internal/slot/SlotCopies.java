@@ -94,7 +94,7 @@ public final class SlotCopies implements AutoCloseable {
         // Without pg_slot_sync, only what PostgreSQL synchronizes is looked after.
         var managed = settings.cluster().value(NamedSetting.SLOT_SYNC).orElseThrow();
         if (!managed
-                && local.ask(ANSWER, SlotCopies::standby)
+                && local.ask(ANSWER, connection -> standby(connection, false))
                         .toOptional()
                         .filter(standby ->
                                 standby.syncsItself() || !frozen(standby).isEmpty())
@@ -103,7 +103,11 @@ public final class SlotCopies implements AutoCloseable {
         }
         if (!(source.ask(ANSWER, ReplicationSlot::read)
                         instanceof Sql.Answer.Value<SortedMap<String, ReplicationSlot>>(var all)
-                && local.ask(ANSWER, SlotCopies::standby) instanceof Sql.Answer.Value<Standby>(var here))) {
+                && local.ask(
+                                ANSWER,
+                                connection -> standby(
+                                        connection, all.keySet().stream().anyMatch(this::isOfAUser)))
+                        instanceof Sql.Answer.Value<Standby>(var here))) {
             return Optional.empty();
         }
         var originals = new TreeMap<>(all);
@@ -278,7 +282,9 @@ public final class SlotCopies implements AutoCloseable {
                 .toOptional()
                 .map(all -> all.get(original.name()))
                 .flatMap(ReplicationSlot::confirmed);
-        var replayed = local.ask(ANSWER, SlotCopies::standby).toOptional().map(Standby::replayed);
+        var replayed = local.ask(ANSWER, connection -> standby(connection, false))
+                .toOptional()
+                .map(Standby::replayed);
         if (!(state instanceof Sql.Answer.Value<byte[]>(var bytes))) {
             return "its state cannot be read: " + state.problem();
         }
@@ -342,15 +348,17 @@ public final class SlotCopies implements AutoCloseable {
         }
     }
 
-    private static Standby standby(Connection connection) throws SQLException {
+    /** @param listsWal whether the oldest WAL is needed; listing it takes long where much is retained */
+    private static Standby standby(Connection connection, boolean listsWal) throws SQLException {
         var slots = ReplicationSlot.read(connection);
         try (var statement = connection.createStatement();
                 var row = statement.executeQuery("""
                         SELECT coalesce(pg_last_wal_replay_lsn(), '0/0'),
-                               (SELECT min(substr(name, 9) COLLATE "C") FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'),
+                               (SELECT coalesce(min(substr(name, 9) COLLATE "C"), repeat('0', 16)) FROM pg_ls_dir('pg_wal') name
+                                WHERE %b AND name ~ '^[0-9A-F]{24}$'),
                                pg_size_bytes(current_setting('wal_segment_size')),
                                current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots),
-                               coalesce(current_setting('sync_replication_slots', true)::bool, false)""")) {
+                               coalesce(current_setting('sync_replication_slots', true)::bool, false)""".formatted(listsWal))) {
             row.next();
             var oldest = row.getString(2);
             var oldestWal = new Lsn((Long.parseLong(oldest.substring(0, 8), 16) << 32)

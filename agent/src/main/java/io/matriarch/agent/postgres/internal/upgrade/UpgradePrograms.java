@@ -26,7 +26,7 @@ final class UpgradePrograms {
     /** Of servers that accept no TCP connections: it only names their socket. */
     static final int PORT = 50432;
 
-    /** The time grows with the number of objects in the schema. */
+    /** Without any progress. A program shows none while its server runs one statement. */
     private static final Duration LONGEST = Duration.ofHours(24);
 
     private static final int REPORTED_LINES = 40;
@@ -222,7 +222,7 @@ final class UpgradePrograms {
 
     private String output(List<String> words, Map<String, String> environment) throws IOException {
         var program = Path.of(words.getFirst()).getFileName();
-        return switch (commands.run(words, environment, LONGEST, _ -> {})) {
+        return switch (commands.runWhileActive(words, environment, LONGEST, _ -> {})) {
             case Commands.Ran.Exited exited when exited.succeeded() -> exited.output();
             case Commands.Ran.Exited exited ->
                 throw new IOException("%s exited with code %s: %s"

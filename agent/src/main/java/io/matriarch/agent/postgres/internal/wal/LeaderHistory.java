@@ -24,7 +24,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,7 +150,8 @@ public final class LeaderHistory implements AutoCloseable {
                     SELECT coalesce(bool_or(substr(name, 9) = ?) OR bool_and(substr(name, 9) COLLATE "C" < ?), true),
                            NOT EXISTS (SELECT FROM pg_catalog.pg_replication_slots
                                        WHERE slot_name = ? AND (active OR wal_status IS DISTINCT FROM 'lost'))
-                    FROM pg_catalog.pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'
+                    FROM pg_catalog.pg_ls_dir('pg_wal', true, false) name
+                    WHERE octet_length(name) = 24 AND ltrim(name, '0123456789ABCDEF') = ''
                     """)) {
                 statement.setString(1, segment);
                 statement.setString(2, segment);
@@ -172,8 +172,9 @@ public final class LeaderHistory implements AutoCloseable {
     public Sql.Answer<ByteBuffer> sameStretch(WalPiece ours, Timeline timeline) {
         return sql.ask(ANSWER, connection -> {
             try (var statement = connection.prepareStatement("""
-                    SELECT pg_catalog.pg_read_binary_file('pg_wal/' || name, ?, ?, true)
-                    FROM pg_catalog.pg_ls_waldir() WHERE name IN (?, ?) ORDER BY name LIMIT 1
+                    SELECT bytes FROM (SELECT name, pg_catalog.pg_read_binary_file('pg_wal/' || name, ?, ?, true) AS bytes
+                                       FROM (VALUES (?), (?)) files (name)) found
+                    WHERE bytes IS NOT NULL ORDER BY name LIMIT 1
                     """)) {
                 statement.setLong(1, ours.offset());
                 statement.setLong(2, ours.bytes().capacity());
@@ -245,18 +246,17 @@ public final class LeaderHistory implements AutoCloseable {
         });
     }
 
-    /** The names in its pg_wal; none when it does not answer. */
-    public List<String> walFiles() {
-        return sql.ask(ANSWER, connection -> {
-                    var names = new ArrayList<String>();
-                    try (var statement = connection.createStatement();
-                            var rows = statement.executeQuery("SELECT name FROM pg_catalog.pg_ls_waldir()")) {
-                        while (rows.next()) {
-                            names.add(rows.getString(1));
-                        }
-                    }
-                    return List.copyOf(names);
-                })
+    /**
+     * Its segments before that one, newest first; none when it does not answer. A rewind needs those since a checkpoint, so no more are
+     * named than several checkpoints span.
+     *
+     * @param segment the name of a WAL file, without the timeline
+     */
+    public List<String> segmentsBefore(String segment) {
+        return sql.ask(READ, connection -> Sql.values(connection, """
+                SELECT name FROM pg_catalog.pg_ls_dir('pg_wal', true, false) name
+                WHERE name ~ '^[0-9A-F]{24}$' AND substr(name, 9) COLLATE "C" < %s ORDER BY name COLLATE "C" DESC
+                LIMIT 64 + 3 * pg_size_bytes(current_setting('max_wal_size')) / pg_size_bytes(current_setting('wal_segment_size'))""".formatted(Quoting.literal(segment))))
                 .toOptional()
                 .orElse(List.of());
     }

@@ -280,8 +280,8 @@ public final class OwnWal {
         var control = inspection.control();
         var bytes = control.segmentBytes();
         var start = WalFiles.recoveryStart(data, control);
-        var present =
-                new TreeSet<>(WalFiles.segmentsIn(data.resolve("pg_wal"), bytes).values());
+        var present = new TreeSet<>(WalFiles.segmentsFrom(start.value() / bytes, data.resolve("pg_wal"), bytes)
+                .values());
         if (control.recoveryEnd().isEmpty() || !start.equals(WalFiles.recoveryStart(data, inspection.control()))) {
             // A restartpoint has come between, and may have removed what is no longer needed.
             return Optional.empty();

@@ -14,7 +14,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,8 +93,8 @@ public final class Quarantine {
         var first = segmentName(timeline, fork, segmentBytes).substring(TIMELINE_DIGITS);
         var history = TimelineHistory.fileName(timeline);
         var tail = new ArrayList<Path>();
-        try (Stream<Path> entries = Files.list(wal)) {
-            for (var entry : entries.sorted().toList()) {
+        try (var entries = Files.newDirectoryStream(wal)) {
+            for (var entry : entries) {
                 var name = entry.getFileName().toString();
                 var isSegment = name.matches("[0-9A-F]{24}(\\.partial)?");
                 if (name.equals(history)
@@ -104,7 +103,7 @@ public final class Quarantine {
                 }
             }
         }
-        return tail;
+        return tail.stream().sorted().toList();
     }
 
     /** The name of the WAL file that holds a position. */

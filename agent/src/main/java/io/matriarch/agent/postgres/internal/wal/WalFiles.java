@@ -16,8 +16,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The files in which the WAL of a data directory lies, and where it ends. */
 public final class WalFiles {
@@ -26,6 +26,8 @@ public final class WalFiles {
     private static final long RUN_UP_BYTES = 256 * 1024;
 
     private static final Pattern LABEL_START = Pattern.compile("START WAL LOCATION: ([0-9A-F]+/[0-9A-F]+)");
+
+    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
 
     private final Path data;
 
@@ -74,9 +76,8 @@ public final class WalFiles {
         var segmentBytes = control.segmentBytes();
         var first = recoveryStart(data, control).value() / segmentBytes;
         var directory = data.resolve("pg_wal");
-        for (var name : segmentsIn(directory, segmentBytes).keySet()) {
-            if (segmentOf(name, segmentBytes).orElseThrow() >= first
-                    && directory.resolve(name).toFile().length() < segmentBytes) {
+        for (var name : segmentsFrom(first, directory, segmentBytes).keySet()) {
+            if (directory.resolve(name).toFile().length() < segmentBytes) {
                 try (var file = FileChannel.open(directory.resolve(name), StandardOpenOption.WRITE)) {
                     file.write(ByteBuffer.allocate(1), segmentBytes - 1);
                 } catch (NoSuchFileException recycled) {
@@ -94,19 +95,22 @@ public final class WalFiles {
 
     /** The number of a WAL segment by the name of its file; empty for any other name. */
     public static Optional<Long> segmentOf(String name, long segmentBytes) {
-        return name.matches("[0-9A-F]{24}")
+        return isSegment(name)
                 ? Optional.of(Long.parseLong(name, 8, 16, 16) * ((1L << 32) / segmentBytes)
                         + Long.parseLong(name, 16, 24, 16))
                 : Optional.empty();
     }
 
-    /** The WAL segments in a directory, by name, with their numbers. */
-    public static SortedMap<String, Long> segmentsIn(Path directory, long segmentBytes) throws IOException {
+    /** The WAL segments in a directory from {@code first} on, by name, with their numbers. A slot may retain any number of older ones. */
+    public static SortedMap<String, Long> segmentsFrom(long first, Path directory, long segmentBytes)
+            throws IOException {
         var segments = new TreeMap<String, Long>();
         try (var entries = Files.newDirectoryStream(directory)) {
             for (var entry : entries) {
                 var name = entry.getFileName().toString();
-                segmentOf(name, segmentBytes).ifPresent(number -> segments.put(name, number));
+                segmentOf(name, segmentBytes)
+                        .filter(number -> number >= first)
+                        .ifPresent(number -> segments.put(name, number));
             }
         }
         return segments;
@@ -138,19 +142,25 @@ public final class WalFiles {
      * received; the files of WAL do not. Of a timeline that has no history there may be a file all the same: its promotion was cut short.
      */
     static Timeline newestOnDisk(Path data, Timeline byControl) throws IOException {
-        var newest = byControl;
-        try (Stream<Path> entries = Files.list(data.resolve("pg_wal"))) {
-            for (var entry : entries.toList()) {
+        var timelines = new TreeSet<String>();
+        try (var entries = Files.newDirectoryStream(data.resolve("pg_wal"))) {
+            for (var entry : entries) {
                 var name = entry.getFileName().toString();
-                if (name.matches("[0-9A-F]{24}")) {
-                    var timeline = Timelines.timelineOfHex(name.substring(0, 8)).orElse(newest);
-                    var later = timeline.compareTo(newest) > 0
-                            && historyOf(data, timeline).toFile().length() > 0;
-                    newest = later ? timeline : newest;
+                if (isSegment(name)) {
+                    timelines.add(name.substring(0, 8));
                 }
             }
         }
-        return newest;
+        return timelines.reversed().stream()
+                .flatMap(hex -> Timelines.timelineOfHex(hex).stream())
+                .filter(timeline -> timeline.compareTo(byControl) > 0
+                        && historyOf(data, timeline).toFile().length() > 0)
+                .findFirst()
+                .orElse(byControl);
+    }
+
+    private static boolean isSegment(String name) {
+        return SEGMENT.matcher(name).matches();
     }
 
     private static Path historyOf(Path data, Timeline timeline) {

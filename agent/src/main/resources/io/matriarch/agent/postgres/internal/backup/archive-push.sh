@@ -24,11 +24,39 @@ has() { # FILE
     [ -e "$spool/$1.ok" ]
 }
 
+# The asynchronous push outlives its caller, and would write to the same temporary name as a direct one.
+end_asynchronous() {
+    set -- "$locks"/*.lock
+    [ -e "$1" ] || return 0
+    for role in async local; do
+        printf '%s\n' /proc/[0-9]*/cmdline | xargs grep -lszFx -e "--config=$config" | xargs -r grep -lszFx "archive-push:$role" |
+            cut -d/ -f3 | while read -r pid; do kill -9 "$pid" 2>/dev/null; done
+    done
+    rm -f "$@"
+}
+
 # An empty file stands for a skipped timeline, and must not replace the history that the archive has of that number.
-push_now() { # FILE
-    if [ -s "$wal/$1" ] || ! backrest archive-get "$1" "$spool/probed-history"; then
-        backrest --no-archive-async archive-push "$wal/$1" || return
+push_directly() { # FILE
+    if [ ! -s "$wal/$1" ]; then
+        backrest archive-get "$1" "$spool/probed-history"
+        probed=$?
+        # Only 1 means that the file is absent.
+        [ "$probed" -eq 1 ] || return "$probed"
     fi
+    [ -e "$spool/$1.error" ] || end_asynchronous
+    backrest --no-archive-async archive-push "$wal/$1"
+}
+
+# From 2.51 on, pgBackRest takes all waiting files to be as large as the first, so a small one would lift the queue's limit.
+# Recovery reads no .backup file, and the agent offers a missing history again.
+drop_if_small() { # FILE EXIT_CODE
+    case $1 in *.backup | *.history) ;; *) return "$2" ;; esac
+    [ "$(printf '%s\n' "$status"/*[0-9A-F].ready | wc -l)" -gt 16 ] || return "$2"
+    echo "dropped WAL file '$1' because more than 16 segments wait behind it" >&2
+}
+
+push_now() { # FILE
+    push_directly "$1" || drop_if_small "$1" $? || return
     touch "$spool/$1.ok" || true
 }
 
@@ -41,6 +69,7 @@ push_histories() {
 }
 
 is_backlogged() {
+    grep -qx archive-async=y "$config" || return 1
     set -- "$status"/*.ready
     [ $# -le 1 ] || return 0
     set -- "$locks"/*.lock
@@ -61,6 +90,11 @@ is_suspended() {
 push() { # REPOSITORY
     use "$1"
     ! is_suspended || return 0
+    # One caller at a time: that of a crashed server may still run. The asynchronous process closes the descriptor.
+    { flock -w 60 9 && push_locked; } 9<>"$config"
+}
+
+push_locked() {
     if ! { [ -d "$spool" ] || mkdir -p "$spool"; }; then
         push_now "$file"
     elif has "$file" || is_backlogged; then
@@ -75,16 +109,19 @@ push() { # REPOSITORY
 push_ahead() {
     for repository in 1 2; do
         use "$repository"
-        if is_suspended || ! has "$file" || ! push_histories; then continue; fi
-        for ready in "$status"/*.ready; do
-            name=${ready##*/}
-            if [ -e "$ready" ] && ! has "${name%.ready}"; then
-                backrest --archive-timeout=1 --archive-push-queue-max=1PiB archive-push "$wal/${name%.ready}"
-                break
-            fi
-        done
+        if ! is_suspended && has "$file"; then { flock -n 9 && push_histories && push_next; } 9<>"$config"; fi
     done
 } >/dev/null 2>&1
+
+push_next() {
+    for ready in "$status"/*.ready; do
+        name=${ready##*/}
+        if [ -e "$ready" ] && ! has "${name%.ready}"; then
+            backrest --archive-timeout=1 --archive-push-queue-max=1PiB archive-push "$wal/${name%.ready}"
+            break
+        fi
+    done
+}
 
 keep_pushing_ahead() {
     trap exit TERM

@@ -85,7 +85,7 @@ final class TextInBackupsIT {
         var script = new StringBuilder("""
                 printf '#!/bin/sh\\nprintf "%%s\\\\0" "$1"\\n' >pgbackrest
                 chmod +x pgbackrest
-                echo wal >wal
+                cp pgbackrest sh
                 PATH=$PWD:$PATH
                 """);
         var expected = new StringBuilder();
@@ -96,9 +96,12 @@ final class TextInBackupsIT {
                 var expanded = Pattern.compile("%(.)")
                         .matcher(command)
                         .replaceAll(escape -> escape.group(1).equals("%") ? "%" : "wal");
-                script.append(assignment("COMMAND", expanded)).append("sh -c \"$COMMAND\"\n");
-                expected.append("--config=").append(files.configuration()).append('\0');
+                script.append(assignment("COMMAND", expanded)).append("/bin/sh -c \"$COMMAND\"\n");
             }
+            expected.append(files.directory())
+                    .append("/archive-push.sh\0--config=")
+                    .append(files.configuration())
+                    .append('\0');
         }
 
         assertThat(sh(directory, script.toString())).isEqualTo(expected.toString());

@@ -1,0 +1,120 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.agent.postgres.internal.server.ShortLines;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.spec.Restoration;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * One reading of pgBackRest's {@code backup.info}, line by line. The file grows with the square of a chain of backups, and
+ * {@code pgbackrest info} needs many times its size in memory (docs/adr/0054-a-repository-is-read-as-a-stream.md).
+ */
+final class BackupInfoFile {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Enough for a chain of 100,000 backups. */
+    private static final int LONGEST_LINE = 4 << 20;
+
+    private static final String REFERENCES = "\"backup-reference\":[";
+
+    private final Optional<Restoration> wanted;
+    private final SortedMap<Integer, BackupSelection> backups = new TreeMap<>();
+    private final SortedMap<Integer, JsonNode> systems = new TreeMap<>();
+    private Optional<StanzaOwner> owner = Optional.empty();
+    private int count;
+    private int unsoundFull;
+
+    BackupInfoFile(Optional<Restoration> wanted) {
+        this.wanted = wanted;
+    }
+
+    /** The checksum is the SHA-1 of all other entries, written as one JSON object of sections. */
+    void read(InputStream file) throws IOException {
+        var lines = ShortLines.of(file, LONGEST_LINE);
+        var digest = sha1();
+        var checksum = "";
+        var section = "";
+        var digested = "";
+        for (var line = lines.readLine(); line != null; line = lines.readLine()) {
+            var pair = line.split("=", 2);
+            if (pair.length == 1) {
+                section = line.isBlank() ? section : line.replaceAll("[\\[\\]]", "");
+            } else if (pair[0].equals("backrest-checksum")) {
+                checksum = pair[1].replace("\"", "");
+            } else {
+                var before = section.equals(digested) ? "," : (digested.isEmpty() ? "{\"" : "},\"") + section + "\":{";
+                digest.update((before + '"' + pair[0] + "\":" + pair[1]).getBytes(StandardCharsets.UTF_8));
+                digested = section;
+                take(section, pair[0], pair[1]);
+            }
+        }
+        if (!HexFormat.of()
+                .formatHex(digest.digest("}}".getBytes(StandardCharsets.UTF_8)))
+                .equals(checksum)) {
+            throw new IOException("backup.info has a wrong checksum");
+        }
+    }
+
+    private void take(String section, String key, String value) throws IOException {
+        if (section.equals("db:history")) {
+            systems.put(Integer.valueOf(key), JSON.readTree(value));
+        } else if (section.equals("backup:current")) {
+            var entry = new BackupEntry(key, JSON.readTree(withoutReferences(value)));
+            backups.computeIfAbsent(entry.system(), _ -> new BackupSelection(wanted))
+                    .offer(entry);
+            owner = Stream.concat(owner.stream(), entry.owners()).max(StanzaOwner.PRECEDENCE);
+            count++;
+            unsoundFull += entry.isFull() && !entry.isSound() ? 1 : 0;
+        }
+    }
+
+    private static String withoutReferences(String json) {
+        var start = json.indexOf(REFERENCES);
+        return start < 0
+                ? json
+                : json.substring(0, start + REFERENCES.length()) + json.substring(json.indexOf(']', start));
+    }
+
+    /** Without the newest WAL. */
+    Stanza stanza() {
+        var archives = systems.entrySet().stream()
+                .map(system -> archive(system.getKey(), system.getValue()))
+                .toList();
+        var kept =
+                archives.stream().mapToInt(archive -> archive.backups().size()).sum();
+        return new Stanza(archives, Optional.empty(), owner, count - kept, unsoundFull);
+    }
+
+    private Stanza.Archive archive(int id, JsonNode system) {
+        var entries = backups.containsKey(id) ? backups.get(id).selected() : List.<BackupEntry>of();
+        var segmentBytes = BackupEntry.segmentBytes(entries);
+        return new Stanza.Archive(
+                system.path("db-version").asText() + "-" + id,
+                new SystemIdentifier(system.path("db-system-id").asText()),
+                Optional.empty(),
+                entries.stream().map(entry -> entry.stored(segmentBytes)).toList(),
+                system.path("db-version").asInt(),
+                segmentBytes);
+    }
+
+    private static MessageDigest sha1() {
+        try {
+            return MessageDigest.getInstance("SHA-1");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.ServerProcesses;
+import io.matriarch.runtime.Pause;
+import io.matriarch.runtime.Ticker;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Fetches WAL ahead of a recovery, with pgBackRest's asynchronous archive-get. Its spool is in the directory that is recovered. */
+record WalPrefetch(BackrestRepository repository, Path data, ServerFiles files) implements Closeable {
+
+    static final long QUEUE_BYTES = 512L << 20;
+
+    /** They mostly wait for the repository. */
+    private static final int PROCESSES = 8;
+
+    private static final Duration STOP = Duration.ofSeconds(30);
+
+    /**
+     * PostgreSQL takes any failure for the end of the archive, so a file that has not come in time is asked for directly. Without the agent
+     * nothing would watch the disk: an exit code above 125 is fatal. /proc/1 is missing where processes are hidden.
+     */
+    String restoreCommand() throws IOException {
+        var get = words(repository.command(List.of("--pg1-path=" + data.toRealPath(), "--log-level-file=off")));
+        var ahead = words(List.of(
+                "--archive-async",
+                "--spool-path=" + spool(),
+                "--lock-path=" + spool(),
+                "--archive-get-queue-max=" + QUEUE_BYTES,
+                "--process-max=" + PROCESSES));
+        return "test -d /proc/%d || test ! -d /proc/1 || exit 126; %s %s archive-get %%f \"%%p\" || %s archive-get %%f \"%%p\""
+                .formatted(ProcessHandle.current().pid(), get, ahead, get);
+    }
+
+    /** The asynchronous process outlives the recovery. */
+    @Override
+    public void close() throws IOException {
+        var option = " --lock-path=" + spool() + " ";
+        var waiting = new Waiting(Ticker.system(), Pause.real());
+        waiting.until(waiting.deadline(STOP), Duration.ofMillis(50), () -> {
+            var running = ProcessHandle.allProcesses()
+                    .filter(process -> ServerProcesses.title(process.pid()).contains(option))
+                    .toList();
+            running.forEach(ProcessHandle::destroyForcibly);
+            return running.isEmpty();
+        });
+        files.deleteTree(spool());
+    }
+
+    private Path spool() {
+        return data.resolve("matriarch.prefetch");
+    }
+
+    private static String words(List<String> words) {
+        return words.stream().map(BackrestFiles::quoted).collect(Collectors.joining(" "));
+    }
+}

@@ -1,0 +1,30 @@
+package io.matriarch.cluster.internal.clock;
+
+import io.matriarch.failover.NodeView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A {@link ServerAge} as the orchestrator has received it.
+ *
+ * @param clockAhead of the orchestrator's clock
+ */
+public record HostAge(Duration clockAhead, long oldestId) {
+
+    /** A report can be a health check old, and has been on its way. */
+    private static final Duration TOLERANCE = Duration.ofSeconds(5);
+
+    public static Optional<HostAge> of(NodeView node) {
+        return node.word()
+                .flatMap(report -> report.postgres().supplies().age())
+                .flatMap(age -> node.reportedAt()
+                        .map(at -> new HostAge(
+                                Duration.between(at, Instant.ofEpochMilli(age.clockMillis())), age.oldestId())));
+    }
+
+    /** Whether both clocks agree once the orchestrator's has been set forward by that much. */
+    public boolean agreesAfter(Duration correction) {
+        return clockAhead.minus(correction).abs().compareTo(TOLERANCE) <= 0;
+    }
+}

@@ -1,0 +1,5 @@
+/** Times that move when a clock is corrected. */
+@NullMarked
+package io.matriarch.protocol.internal.clock;
+
+import org.jspecify.annotations.NullMarked;
