@@ -230,7 +230,7 @@ read_paths() {
 }
 
 replace_file() { # FILE [MODE], from stdin
-    cat >"$1.matriarch" && chmod "${2:-600}" "$1.matriarch" && sync "$1.matriarch" && mv -f "$1.matriarch" "$1"
+    cat >"$1.matriarch" && chmod "${2:-600}" "$1.matriarch" && sync "$1.matriarch" && mv -f "$1.matriarch" "$1" && sync "$(dirname "$1")"
 }
 
 # Saves the configuration for the agent and for a release. Arguments: the former members' replication slots.
@@ -254,14 +254,14 @@ prepare() {
         ln -sfn "$socket" "$home/sockets" || exit 1
     fi
     rm -f "$home/released" "$agent/config.json" "$agent/state.json" "$agent/etcd.json"
-    sync "$home" "$adopted" "$adopted"/*.conf "$adopted/data-directory" "$adopted"/original/*
+    sync "$home" "$adopted" "$adopted"/*.conf "$adopted/data-directory" "$adopted/paths" "$adopted/slots" "$adopted"/original/*
 }
 
 # SIGKILL, because only a Patroni that exits by itself can stop PostgreSQL. A unit would be restarted then, so systemd stops that one.
 stop_patroni() {
     { read -r pid && read -r unit; } <"$adopted/patroni.running" || return 0
     if [ -n "$unit" ]; then
-        sudo -n systemctl disable --now "$unit" </dev/null
+        sudo -n systemctl disable --now "$unit" </dev/null && { sync /etc/systemd/system/*.wants || true; }
     else
         kill -KILL "$pid"
     fi

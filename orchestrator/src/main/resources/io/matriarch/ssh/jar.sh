@@ -32,7 +32,7 @@ if whole "$jar"; then present; fi
 for other in "${home%/*}"/*/agent/"$1"; do
     if [ "$other" != "$jar" ] && whole "$other"; then
         rm -f "$jar"
-        if ln "$other" "$jar" 2>/dev/null || cp "$other" "$jar"; then present; fi
+        if ln "$other" "$jar" 2>/dev/null || { cp "$other" "$uploaded" && sync "$uploaded" && mv -f "$uploaded" "$jar"; }; then present; fi
     fi
 done
 echo "jar absent"
