@@ -2,7 +2,10 @@
 # Disks of the lab: ext4 file systems in sparse files under LAB_DIR/disks, so that one can stall while the others work.
 #
 #   lab/disk.sh create NAME GB DIRECTORY    makes one and mounts it; matriarch.sh does so when LAB_DISK_GB is set
+#   lab/disk.sh in-memory DIRECTORY         mounts a tmpfs, for millions of files
 #   lab/disk.sh stall NAME SECONDS          blocks every write to it (fsfreeze); prints the measured seconds
+#   lab/disk.sh cut-power NAME              shuts it down without a flush: what was not synced is lost
+#   lab/disk.sh remount NAME                mounts it again once no process uses it; ext4 replays its journal
 #   lab/disk.sh thaw                        unfreezes all disks of this lab
 #   lab/disk.sh remove                      unmounts and deletes them; net.sh down does both
 #
@@ -20,6 +23,27 @@ mount_point() { # IMAGE; prints nothing if it is not mounted
         findmnt --noheadings --first-only --output TARGET --source "$device" || true
     done
 }
+mounted() { # NAME
+    mount_point "$images/$1.img" | grep . || {
+        echo "error: this lab has no disk $1" >&2
+        exit 1
+    }
+}
+cut_power() { # NAME: EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH
+    local directory
+    directory=$(mounted "$1")
+    perl -e 'my $flags = pack("L", 2); open(D, "<", $ARGV[0]) && ioctl(D, 0x8004587d, $flags) or die "$ARGV[0]: $!\n"' "$directory"
+}
+remount() { # NAME
+    local directory
+    directory=$(mounted "$1")
+    wait_for 10 umount --quiet "$directory"
+    rmdir "$directory" # also detaches the copies of this mount in other mount namespaces
+    mkdir "$directory"
+    wait_for 10 is_detached "$1"
+    mount -o loop,noinit_itable "$images/$1.img" "$directory"
+}
+is_detached() { [ -z "$(losetup --associated "$images/$1.img")" ]; }
 create() { # NAME GB DIRECTORY
     mkdir -p "$images" "$3"
     truncate --size "$2G" "$images/$1.img"
@@ -30,11 +54,7 @@ create() { # NAME GB DIRECTORY
 }
 stall() { # NAME SECONDS
     local began timer
-    frozen=$(mount_point "$images/$1.img")
-    if [ -z "$frozen" ]; then
-        echo "error: this lab has no disk $1" >&2
-        exit 1
-    fi
+    frozen=$(mounted "$1")
     # fsfreeze blocks writes while it flushes dirty pages: flush first, and count the rest as part of the stall.
     sync --file-system "$frozen"
     trap 'fsfreeze --unfreeze "$frozen" 2>/dev/null || true' EXIT
@@ -56,6 +76,9 @@ thaw() {
 remove() {
     local image directory
     thaw
+    findmnt --noheadings --types tmpfs --output TARGET --source "$images" --list | while read -r directory; do
+        umount --lazy "$directory" && rmdir "$directory"
+    done || true # findmnt fails if there is none
     for image in "$images"/*.img; do
         directory=$(mount_point "$image")
         if [ -n "$directory" ]; then
@@ -68,7 +91,10 @@ remove() {
 
 case ${1:-} in
     create) create "${2:?}" "${3:?}" "${4:?}" ;;
+    in-memory) mount --mkdir -t tmpfs -o size=12g,nr_inodes=4m,mode=755,uid=postgres,gid=postgres "$images" "${2:?}" ;;
     stall) stall "${2:?}" "${3:?}" ;;
+    cut-power) cut_power "${2:?}" ;;
+    remount) remount "${2:?}" ;;
     thaw) thaw ;;
     remove) remove ;;
     *)

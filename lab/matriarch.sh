@@ -34,8 +34,11 @@ AllowTcpForwarding yes
 AllowStreamLocalForwarding yes
 MaxStartups 100
 Subsystem sftp internal-sftp
+${LAB_PROGRAMS:+SetEnv PATH=$LAB_PROGRAMS:/usr/local/bin:/usr/bin:/bin}
 C
-    ip netns exec "$(namespace "$1")" /usr/sbin/sshd -f "$D/sshd$1.conf" -E "$D/sshd$1.log"
+    # shellcheck disable=SC2016 # for the inner shell, whose mounts are the host's own
+    ip netns exec "$(namespace "$1")" sh -ec '[ ! -d "$0" ] || mount --bind "$0" "${0%s/*}"; exec "$@"' "$D/volumes/$1" \
+        /usr/sbin/sshd -f "$D/sshd$1.conf" -E "$D/sshd$1.log"
 }
 keys() {
     local host
@@ -83,13 +86,20 @@ C
     else
         cat <<C
         pgbackrest_method: local
-        pgbackrest_repo: { local: { path: $D/backups, retention_full: 2${LAB_BACKUP_OPTIONS:+, $LAB_BACKUP_OPTIONS} } }
+        pgbackrest_repo: { local: { path: $D/backups, retention_full: $LAB_RETENTION${LAB_BACKUP_OPTIONS:+, $LAB_BACKUP_OPTIONS} } }
         pgbackrest_init_backup: false
 C
     fi
 }
 disks() {
     local host
+    if [ -n "$LAB_IN_MEMORY" ]; then
+        mkdir "$D/volume"
+        for host in $LAB_HOSTS; do "$lab/disk.sh" in-memory "$D/volumes/$host"; done
+        "$lab/disk.sh" in-memory "$D/nodes"
+        "$lab/disk.sh" in-memory "$D/backups"
+        return
+    fi
     if [ -n "$LAB_DISK_GB" ]; then
         for host in $LAB_HOSTS; do "$lab/disk.sh" create "$host" "$LAB_DISK_GB" "$D/nodes/pg-test-$host"; done
     fi

@@ -2,10 +2,11 @@
 # Test hosts as network namespaces on this machine: a switch, a host for etcd, one for clients, and database hosts.
 #
 #   lab/net.sh up          makes the hosts of LAB_HOSTS
-#   lab/net.sh far I...    adds those database hosts behind a link with a round trip of 20 ms
+#   lab/net.sh far I...    adds those database hosts behind a link with a round trip of 20 ms, or LAB_ROUND_TRIP_MS
 #   lab/net.sh down        ends every process on them, and removes them and their disks
 #   lab/net.sh cut I       database host I loses its cable; `heal I` gives it back
 #   lab/net.sh crash I     database host I vanishes: nobody hears a word of it, and all its processes are gone
+#   lab/net.sh power-off I the same, and its disk (LAB_DISK_GB) loses all that was not synced
 #
 # Needs root. env.sh has the settings: two labs with different LAB_PREFIX and LAB_NET do not know of one another.
 set -euo pipefail
@@ -54,7 +55,7 @@ case ${1:-} in
             ip -n "$switch" link set "v-n$host" master br1
         done
         # dpipe fails as the leader of a session. With a longer queue, the pipes of both directions can fill and block each other.
-        setsid -f ip netns exec "$switch" sh -c 'dpipe vde_plug tap://wan0 = wirefilter -d 10 -c 500K = vde_plug tap://wan1; exit' </dev/null >/dev/null 2>&1
+        setsid -f ip netns exec "$switch" sh -c "dpipe vde_plug tap://wan0 = wirefilter -d $((${LAB_ROUND_TRIP_MS:-20} / 2)) -c 500K = vde_plug tap://wan1; exit" </dev/null >/dev/null 2>&1
         ;;
     down)
         "$lab/disk.sh" thaw # a process that waits for a frozen file system cannot be killed
@@ -70,6 +71,12 @@ case ${1:-} in
     crash)
         ip -n "$switch" link set "v-n${2:?}" down
         end_processes "$(namespace "$2")"
+        ;;
+    power-off)
+        ip -n "$switch" link set "v-n${2:?}" down
+        "$lab/disk.sh" cut-power "$2"
+        end_processes "$(namespace "$2")"
+        "$lab/disk.sh" remount "$2"
         ;;
     *)
         sed -n '2,/^set/{/^set/d;s/^# \{0,1\}//;p}' "$0" >&2

@@ -78,6 +78,13 @@ def crash(hosts: Hosts, host: str) -> Iterator[None]:
 
 
 @contextmanager
+def power_off(hosts: Hosts, host: str) -> Iterator[None]:
+    hosts.script("net.sh", "power-off", host)
+    yield
+    hosts.cluster("boot", host)
+
+
+@contextmanager
 def cut(hosts: Hosts, host: str) -> Iterator[None]:
     hosts.script("net.sh", "cut", host)
     yield
@@ -96,12 +103,14 @@ FAULTS = {
         Fault("switchover", "switchover", switchover, needs_promotion=True),
         Fault("postmaster", "postmaster killed", kill_postmaster),
         Fault("host", "host lost", crash, needs_promotion=True),
+        Fault("power", "host loses power", power_off, needs_promotion=True),
         Fault("cut", "primary cut off", cut, needs_promotion=True),
         Fault("hung", "primary hung", hang, needs_promotion=True),
         # 15 s is longer than the leader lease at the default pg_rto, so that the effects of its expiry are included.
         Fault("agent", "primary's agent killed", kill_agent, hold_s=15),
         Fault("orchestrator", "orchestrator killed", kill_orchestrator, "ctl", hold_s=15),
         Fault("standby-host", "standby's host lost", crash, "standby", hold_s=15),
+        Fault("standby-power", "standby's host loses power", power_off, "standby", hold_s=15),
         Fault("standby-cut", "standby cut off", cut, "standby", hold_s=15),
         Fault("standby-postmaster", "standby's postmaster killed", kill_postmaster, "standby"),
     )

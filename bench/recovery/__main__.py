@@ -10,11 +10,11 @@ from compare import HOME, chosen_of
 from harness.commands import LabError, run
 from harness.hosts import session
 from harness.options import at_least, new_parser
-from recovery import copying, loaded
+from recovery import copying, loaded, replay
 from recovery.cluster import Cluster
 from recovery.figures import Figures
 
-PARTS = dict.fromkeys(["backup", "restore", "archive", "drill"])
+PARTS = dict.fromkeys(["backup", "restore", "archive", "drill", "replay"])
 
 DESCRIPTION = """\
 Times `matriarch backup` and `matriarch restore` beside pgBackRest by hand, watches the WAL archive under pgbench, and
@@ -32,12 +32,13 @@ def options() -> argparse.Namespace:
     add("--runs", type=at_least(1), default=3, metavar="N", help="backups and restores on each side (default 3)")
     add("--drills", type=at_least(1), default=2, metavar="N", help="drills (default 2)")
     add("--seconds", type=at_least(1), default=30, metavar="N", help="of each load without a drill (default 30)")
+    add("--baseline", type=Path, metavar="JAR", help="another build, whose replay is measured too")
     add("--out", type=Path, default=HOME / "target" / "backups.json", metavar="FILE", help="all samples as JSON")
     return parser.parse_args()
 
 
 def measure(cluster: Cluster, asked: argparse.Namespace) -> Iterator[tuple[str, Figures]]:
-    if set(asked.only) != {"drill"}:
+    if set(asked.only) - {"drill", "replay"}:
         cluster.build(members=1)
     if "backup" in asked.only:
         yield "backup", copying.backup(cluster, asked.runs)
@@ -48,6 +49,8 @@ def measure(cluster: Cluster, asked: argparse.Namespace) -> Iterator[tuple[str, 
     if "drill" in asked.only:
         cluster.build(members=2)
         yield "drill", loaded.drill(cluster, asked.drills, asked.seconds)
+    if "replay" in asked.only:
+        yield "replay", replay.replay(cluster, asked.runs)
 
 
 def main() -> int:
@@ -65,6 +68,11 @@ def main() -> int:
                 asked.out.write_text(json.dumps(results, indent=2) + "\n")
                 shown = (f"{name} {value}" for name, value in figures.items() if not isinstance(value, dict | list))
                 print(f"{part}: {', '.join(shown)}", flush=True)
+        if asked.baseline:
+            with session(asked.baseline) as hosts:
+                results["baseline"] = replay.replay(Cluster(hosts, asked.scale, asked.clients), asked.runs)
+                asked.out.write_text(json.dumps(results, indent=2) + "\n")
+                print(f"replay of the baseline: {results['baseline']}")
     except KeyboardInterrupt:
         return 130
     except (LabError, OSError) as error:

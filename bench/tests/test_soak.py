@@ -81,7 +81,7 @@ class ModeVerdictTest(unittest.TestCase):
 
 class PlanTest(unittest.TestCase):
     def test_twenty_faults_give_each_mode_every_kind(self) -> None:
-        for plan in plan_faults(list(FAULTS), 20, ["async", "quorum"], 1).values():
+        for plan in plan_faults(list(FAULTS), 2 * len(FAULTS), ["async", "quorum"], 1).values():
             self.assertCountEqual(plan, FAULTS)
 
     def test_an_odd_count_is_split_and_the_seed_fixes_the_order(self) -> None:

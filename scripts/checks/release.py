@@ -80,6 +80,7 @@ def all_steps() -> list[Step]:
         *(Step(f"matrix:{each}", ["./dev", "matrix", str(each)], True, int(each < 17)) for each in range(14, 19)),
         Step("console", ["./dev", "console"]),
         Step("soak", ["./dev", "soak", "--minutes", "2", "--faults", "2", "--scale", "5"]),
+        Step("years", ["bench/years", "--runs", "1"]),
         Step("debian13:demo", [*debian_13, "scripts/test-hosts", "exec", "./matriarch", "demo", "--once"]),
         *(Step(f"debian13:{test}", [*debian_13, "./dev", "system", test], True) for test in ON_DEBIAN_13),
         *map(fresh_seeds, profiles()),

@@ -1,0 +1,1 @@
+"""An old and large cluster, beside a new one: `bench/years`."""
