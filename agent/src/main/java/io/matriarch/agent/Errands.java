@@ -69,7 +69,7 @@ final class Errands {
     static boolean advance(Turn turn) {
         while (!turn.errands.isEmpty() && turn.duty.isIdle()) {
             var errand = turn.errands.getFirst();
-            if (turn.isDue(errand.sinceNanos() + LIMIT.toNanos())) {
+            if (turn.isDue(errand.sinceNanos() + LIMIT.toNanos()) && !growsWithData(turn, errand)) {
                 finish(turn, Optional.of("timed out after " + LIMIT.toMinutes() + " minutes"));
                 continue;
             }
@@ -87,6 +87,13 @@ final class Errands {
             }
         }
         return !turn.duty.isIdle();
+    }
+
+    /** A recovery and the steps of a clone end by themselves when they stall. */
+    private static boolean growsWithData(Turn turn, Errand errand) {
+        return errand.work() == ToAgent.Work.REINIT
+                ? !turn.server.isUp() && !turn.server.mayWrite()
+                : errand.begun() && turn.server.seen().state() == ServerState.STARTING;
     }
 
     private static boolean checkpoint(Turn turn) {

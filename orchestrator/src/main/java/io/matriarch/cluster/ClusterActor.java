@@ -376,18 +376,7 @@ public final class ClusterActor
     private ReplyEffect<ClusterEvent, ClusterState> onTick(ClusterState state) {
         var now = clock.instant();
         if (!isBehindItsNews() && ClusterCondition.isCalm(state) && mayReact(state)) {
-            var decision = new DecisionContext(state, seen, now, surroundings.ids());
-            var correction = clockWatch.correction(decision, clock.gap());
-            if (correction.isPresent()) {
-                return Effect()
-                        .persist(correction.get())
-                        .thenRun((ClusterState next) -> {
-                            jump(correction.get().by());
-                            onPersisted(List.of(correction.get()));
-                        })
-                        .thenNoReply();
-            }
-            var due = calendar.advance(decision);
+            var due = calendar.advance(new DecisionContext(state, seen, now, surroundings.ids()));
             calendar = due.next();
             if (!due.events().isEmpty()) {
                 return Effect()
@@ -556,7 +545,18 @@ public final class ClusterActor
             return Effect().noReply();
         }
         var now = clock.instant();
-        var reaction = courier.react(new DecisionContext(state, seen, now, surroundings.ids()))
+        var decision = new DecisionContext(state, seen, now, surroundings.ids());
+        var correction = clockWatch.correction(decision, clock.gap());
+        if (correction.isPresent()) {
+            return Effect()
+                    .persist(correction.get())
+                    .thenRun((ClusterState next) -> {
+                        jump(correction.get().by());
+                        onPersisted(List.of(correction.get()));
+                    })
+                    .thenNoReply();
+        }
+        var reaction = courier.react(decision)
                 .or(() -> handovers.react(state, seen, now, surroundings.ids()))
                 .orElseGet(() -> ClusterReactions.react(state, seen, now, surroundings.ids()));
         if (reaction.events().isEmpty()) {
@@ -597,6 +597,7 @@ public final class ClusterActor
     /** A leader change that agents began is taken up like one found in the journal after a restart. */
     private void onImported(ClusterState state, List<ClusterEvent> events) {
         clock.isAfter(RecordedTimes.latest(state));
+        clockWatch = new ClockWatch(state);
         seen = seen.restarted(clock.instant());
         onPersisted(events);
     }

@@ -57,12 +57,16 @@ fi
 for copy in '' .copy; do
     { streamed repo-get "backup/$stanza/backup.info$copy"; echo $? >code; } | tr , '\n' |
         grep -aE '^db-system-id=|[FDI]=\{|^"backup-(error":true|timestamp-stop":)' >catalog
-    [ "$(cat code)" -ne 124 ] || fail 124
+    if [ "$(cat code)" -eq 124 ]; then
+        [ -s catalog ] || fail 124
+        streamed repo-get "archive/$stanza/archive.info" >catalog || fail $?
+        unlisted=',"unlisted":true'
+    fi
     system=$(sed -n 's/^db-system-id=//p' catalog)
     if [ "$system" ] || [ "$(cat code)" -eq 49 ]; then break; fi # 49: the store cannot be reached
 done
 if [ "$system" ]; then
-    printf 'info [{"db":[{"system-id":%s}]}]\n' "$system"
+    printf 'info [{"db":[{"system-id":%s}]%s}]\n' "$system" "${unlisted:-}"
     # LABEL,END,DAMAGED for each backup. The keys of the JSON are sorted.
     printf 'backups %s\n' "$(awk -F '[=:]' '
         /^[0-9]/ { label = $1; damaged = 0 }

@@ -593,6 +593,9 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public void handsOff(boolean on) {
+        if (handsOff && !on) {
+            wal.grows();
+        }
         handsOff = on;
     }
 

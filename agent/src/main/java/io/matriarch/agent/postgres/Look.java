@@ -83,6 +83,7 @@ final class Look {
                    - clients.count AS connections, clients.long_transactions,
                    CASE WHEN r.standby THEN
                        extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp()
+                                          - coalesce(w.last_msg_receipt_time - w.last_msg_send_time, '0') -- the hosts' clocks may differ
                                           - current_setting('recovery_min_apply_delay')::interval)
                    END AS behind_seconds,
                    current_setting('matriarch.parameters', true) AS declared,

@@ -77,4 +77,22 @@ class ShutdownIT {
                 member.home().data(),
                 new Waiting(io.matriarch.runtime.Ticker.system(), io.matriarch.runtime.Pause.real()));
     }
+
+    @Test
+    void theEndOfWalIsFoundAgainAfterSomebodyElseHasStartedTheServer() {
+        try (var herd = Herd.of(1)) {
+            herd.bootstrap(1);
+            var member = herd.member(1);
+            Herd.assertDone(member.server().stop(Herd.LIMIT));
+            var before = member.report().position().orElseThrow();
+            try (var other = member.afterAgentRestart()) {
+                Herd.assertDone(other.startPrimary());
+                Herd.awaitState(member, ServerState.RUNNING);
+            }
+
+            Herd.assertDone(member.server().stop(Herd.LIMIT));
+
+            assertThat(member.report().position().orElseThrow()).isGreaterThan(before);
+        }
+    }
 }

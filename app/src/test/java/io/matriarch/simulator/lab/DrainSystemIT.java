@@ -114,6 +114,11 @@ final class DrainSystemIT {
                     "mxdn-n2",
                     true,
                     List.of("INPUT", "-s", site.address(), "-p", "tcp", "--dport", "6433", "-j", "DROP"));
+            // Otherwise the other pooler's reset, after its keepalives, can come first.
+            Namespaces.filter(
+                    "mxdn-n2",
+                    true,
+                    List.of("OUTPUT", "-d", site.address(), "-p", "tcp", "--sport", "6433", "-j", "DROP"));
             assertThatThrownBy(connection::commit).hasMessageContaining("query timeout");
         }
     }

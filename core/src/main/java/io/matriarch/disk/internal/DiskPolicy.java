@@ -186,7 +186,8 @@ public final class DiskPolicy {
             actions.add(new Action.CancelTemporaryFiles(
                     volume.name(), volume.limits().refuseWrites() / 4));
         }
-        if (cleansUp && volume.holdsWal()) {
+        // A recycled segment needs no new inode, and the few files that a slot retains are not worth its consumer.
+        if (cleansUp && volume.holdsWal() && !volume.cause().equals(Optional.of(DiskCause.INODES))) {
             parameters.put("wal_recycle", "off");
             input.wal().ifPresentOrElse(wal -> trim(volume, episode, wal), () -> keepTrimming(volume, episode));
         }
@@ -239,10 +240,7 @@ public final class DiskPolicy {
     }
 
     private boolean mayRelease(Slot slot, Volume volume, Episode episode) {
-        // The few files that a slot retains are not worth its consumer.
-        if (volume.cause().equals(Optional.of(DiskCause.INODES))) {
-            return false;
-        }
+
         var goesLast = slot.synchronous() || isFilledByQueries(volume);
         // A standby's copy of a slot is inactive also while the original is in use.
         if (!slot.active() && !goesLast && input.role() == Role.PRIMARY) {

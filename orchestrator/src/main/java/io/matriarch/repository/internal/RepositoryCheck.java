@@ -145,6 +145,10 @@ public record RepositoryCheck(
             switch (result.reply()) {
                 case RepositoryHosts.Reply.Tried reply -> {
                     archives |= reply.archives();
+                    if (isUnlisted(reply)) {
+                        notices.add(
+                                "the catalog is too large to list here, so the plan does not name the backups that the retention deletes");
+                    }
                     destroys.addAll(expiring(repository, reply.backups(), now));
                     reply.version()
                             .flatMap(BackrestVersion::parse)
@@ -177,10 +181,15 @@ public record RepositoryCheck(
         return changes(repository)
                 && BackrestOptions.location(backups, repository).isEmpty()
                 && result.reply() instanceof RepositoryHosts.Reply.Tried reply
-                && reply.backups().stream()
-                                .filter(backup -> backup.label().endsWith("F"))
-                                .count()
-                        > BackupSpec.LOCAL.retainedFull();
+                && (isUnlisted(reply)
+                        || reply.backups().stream()
+                                        .filter(backup -> backup.label().endsWith("F"))
+                                        .count()
+                                > BackupSpec.LOCAL.retainedFull());
+    }
+
+    private static boolean isUnlisted(RepositoryHosts.Reply.Tried reply) {
+        return reply.info().filter(info -> info.contains("\"unlisted\"")).isPresent();
     }
 
     /** A new copy expires nothing before a takeover, which has a plan of its own. */

@@ -13,6 +13,8 @@ import javax.sql.DataSource;
 import org.h2.message.DbException;
 import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.MVStoreTool;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The journal's database, open and of this version's schema. One for a process; close it after the actor system.
@@ -25,6 +27,9 @@ import org.h2.mvstore.MVStoreTool;
  * }</pre>
  */
 public final class JournalDatabase implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JournalDatabase.class);
+    private static final long COMPACTED_FROM_BYTES = 32L << 20;
 
     private final HikariDataSource pool;
     private final PooledSlickDatabase slick;
@@ -56,10 +61,38 @@ public final class JournalDatabase implements AutoCloseable {
                 }
             }
             Schema.migrate(pool, config.kind(), backup::record);
+            if (isMostlyUnused(pool, config)) {
+                pool.close();
+                tryToCompact(config);
+                pool = ConnectionPool.open(config);
+            }
             return new JournalDatabase(pool, config);
         } catch (JournalException unusable) {
             pool.close();
             throw unusable;
+        }
+    }
+
+    /** Writing each commit at once turns off the thread with which H2 compacts its file. */
+    private static boolean isMostlyUnused(DataSource pool, JournalConfig config) {
+        return config.file()
+                        .filter(file -> Path.of(file + ".mv.db").toFile().length() > COMPACTED_FROM_BYTES)
+                        .isPresent()
+                && new Transactions(pool).run("read the fill rate of the journal", connection -> {
+                    try (var statement = connection.createStatement();
+                            var low = statement.executeQuery(
+                                    "SELECT MIN(CAST(SETTING_VALUE AS INT)) < 25 FROM INFORMATION_SCHEMA.SETTINGS WHERE SETTING_NAME IN ('info.FILL_RATE', 'info.CHUNKS_FILL_RATE')")) {
+                        return low.next() && low.getBoolean(1);
+                    }
+                });
+    }
+
+    private static void tryToCompact(JournalConfig config) {
+        try {
+            LOG.info("compacting the journal's file");
+            compact(config);
+        } catch (JournalException unchanged) {
+            LOG.warn("{}", unchanged.getMessage());
         }
     }
 

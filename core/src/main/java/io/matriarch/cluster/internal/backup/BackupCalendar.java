@@ -12,7 +12,6 @@ import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
-import io.matriarch.protocol.internal.clock.RecordedTimes;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.BackupType;
 import java.time.Duration;
@@ -39,8 +38,7 @@ public record BackupCalendar(Instant backupsAt, Instant orderedAt, Instant drill
 
     /** A time that the clock has jumped over is still due. */
     public BackupCalendar afterCorrection(Duration by) {
-        var moved = RecordedTimes.shifted(BackupCalendar.class, this, by);
-        return by.isNegative() ? moved : new BackupCalendar(backupsAt, moved.orderedAt, drillsAt);
+        return new BackupCalendar(backupsAt, orderedAt.equals(Instant.MIN) ? orderedAt : orderedAt.plus(by), drillsAt);
     }
 
     /** What is refused because another operation runs stays due. */

@@ -205,7 +205,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
         return clients().map(ClientsReport::transactions).orElse(List.of());
     }
 
-    private Optional<ClientsReport> clients() {
+    Optional<ClientsReport> clients() {
         return report().flatMap(AgentReport::clients);
     }
 

@@ -18,13 +18,22 @@ import java.util.stream.Stream;
 public record StandbyReaders(Drain ofPrimary, Instant since) {
 
     public boolean areAwaited() {
-        return !transactions().isEmpty() && !ofPrimary.context().hasLasted(since, DrainOrder.LONGEST_WAIT);
+        return !transactions().isEmpty()
+                && ofPrimary
+                        .clients()
+                        .flatMap(clients -> clients.phaseOf(ofPrimary.operation()))
+                        .isEmpty()
+                && !ofPrimary.context().hasLasted(since, DrainOrder.LONGEST_WAIT);
     }
 
     /** As {@link Drain#then}, with the primary's drain after this wait. */
     public List<ClusterEvent> then(List<ClusterEvent> stop, Function<String, List<ClusterEvent>> abort) {
         if (areAwaited()) {
             return List.of();
+        }
+        if (ofPrimary.isTerminationForbidden()
+                && standbys().anyMatch(standby -> standby.clients().isEmpty())) {
+            return abort.apply("--no-terminate needs an agent of the orchestrator's release on every standby");
         }
         var left = transactions();
         if (!left.isEmpty() && ofPrimary.isTerminationForbidden()) {
@@ -48,9 +57,13 @@ public record StandbyReaders(Drain ofPrimary, Instant since) {
     }
 
     private List<String> transactions() {
-        return ofPrimary.context().members(id -> !id.equals(ofPrimary.instance())).stream()
-                .flatMap(id -> new Drain(ofPrimary.context(), ofPrimary.operation(), id)
-                        .transactions().stream().map(one -> one + " on " + id))
+        return standbys()
+                .flatMap(standby -> standby.transactions().stream().map(one -> one + " on " + standby.instance()))
                 .toList();
+    }
+
+    private Stream<Drain> standbys() {
+        return ofPrimary.context().members(id -> !id.equals(ofPrimary.instance())).stream()
+                .map(id -> new Drain(ofPrimary.context(), ofPrimary.operation(), id));
     }
 }

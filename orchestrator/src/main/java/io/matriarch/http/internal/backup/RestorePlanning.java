@@ -31,11 +31,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Collects what a {@link RestorePlanner} needs: the journal's timelines, and the repositories as the agents read them now. */
 public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, InstantSource clock) {
+
+    /** With the two rounds of reading before it, this is within the timeout of a request. */
+    private static final long CHECK_SECONDS = 30;
 
     public CompletionStage<DecisionContext> context(ClusterName cluster) {
         return gateway.view(cluster)
@@ -53,10 +57,12 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
         var answers = new ConcurrentHashMap<InstanceId, Catalog>();
         var primary = state.leader().map(Leadership::instance).filter(_ -> archivesFirst && !state.isStandby()).stream()
                 .toList();
+        // The first reading of a long journal takes as long as that of the repositories.
+        var folded = logs.ask(state.name(), IncidentLog::sequence);
         return read(primary, true, query, answers)
                 .thenCompose(_ ->
                         read(hosts.stream().filter(id -> !primary.contains(id)).toList(), false, query, answers))
-                .thenCompose(_ -> logs.ask(state.name(), IncidentLog::timelines))
+                .thenCompose(_ -> folded.thenCompose(_ -> logs.ask(state.name(), IncidentLog::timelines)))
                 .thenApply(log -> {
                     var catalogs = new LinkedHashMap<InstanceId, Catalog>();
                     hosts.forEach(id -> catalogs.put(id, answers.get(id)));
@@ -98,17 +104,22 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
      */
     public CompletionStage<InstanceId> firstAble(List<InstanceId> hosts, RestoreQuery check) {
         var answers = new ConcurrentHashMap<InstanceId, Catalog>();
-        Function<InstanceId, Catalog> of = id -> Objects.requireNonNull(answers.get(id));
+        Function<InstanceId, Catalog> of = id -> answers.getOrDefault(id, Catalog.unknown("timed out"));
         return read(hosts, false, Optional.of(check), answers)
-                .thenApply(_ -> hosts.stream()
-                        .filter(id -> of.apply(id).obstacle().isEmpty())
-                        .min(Comparator.comparing(id -> of.apply(id).problem().isPresent()))
-                        .orElseThrow(() -> new Rejection(
-                                Fault.NOT_RESTORABLE,
-                                hosts.stream()
-                                        .map(id -> id + ": "
-                                                + of.apply(id).obstacle().orElseThrow())
-                                        .collect(Collectors.joining("; ")))));
+                .thenApply(_ -> true)
+                .toCompletableFuture()
+                .completeOnTimeout(false, CHECK_SECONDS, TimeUnit.SECONDS)
+                .thenApply(_ -> {
+                    var obstacles = hosts.stream()
+                            .flatMap(id -> of.apply(id).obstacle().map(why -> id + ": " + why).stream())
+                            .collect(Collectors.joining("; "));
+                    return hosts.stream()
+                            .filter(id -> of.apply(id).obstacle().isEmpty()
+                                    && !obstacles.contains(RestorePlan.LATER_TABLESPACE))
+                            .min(Comparator.comparing(
+                                    id -> of.apply(id).problem().isPresent()))
+                            .orElseThrow(() -> new Rejection(Fault.NOT_RESTORABLE, obstacles));
+                });
     }
 
     /** @throws Rejection if no backup leads there */

@@ -92,7 +92,9 @@ public final class RiskMetrics {
             case "no-standby-in-other-zone" -> "zones";
             case "commits-wait", "primary-closed" -> "commits";
             case "slots-not-ready" -> "slots";
-            case "condition" -> "condition";
+            // The exporter's figures have alerts of their own.
+            case "wraparound" -> "";
+            case "condition", "clock-differs" -> "condition";
             case "backup-old", "no-backup", "not-archived", "archive-failing", "archive-behind", "backup-damaged" ->
                 "backup";
             case "archive-gap" -> "archive-gap";

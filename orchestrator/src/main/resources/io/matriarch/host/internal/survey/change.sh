@@ -114,7 +114,8 @@ case $1 in
     check_packages | install_packages | create_account | authorize_key | create_directory | write_file | enable_unit | start_unit | stop_unit) "$@" ;;
     *) echo "unknown step $1" >&2 && exit 2 ;;
 esac
-status=$?
 # The next boot goes by the units, their links and their settings.
-case $1 in write_file | *_unit) sync -f /etc ;; esac
-exit "$status"
+case $1 in
+    write_file) sync "${2%/*}" ;;
+    *_unit) find /etc/systemd/system -maxdepth 1 -type d -exec sync {} + ;;
+esac

@@ -29,6 +29,7 @@ public final class RecordedTimes {
             "AgentReport",
             "InstanceState.lastDiskStep");
 
+    /** It may date from before the clock was fast, so it never moves back. */
     private static final String IN_THE_FUTURE = "OpenBranch.expiresAt";
 
     private final BiFunction<String, Instant, Instant> replace;
@@ -38,7 +39,9 @@ public final class RecordedTimes {
     }
 
     public static <T extends Record> T shifted(Class<T> type, T value, Duration by) {
-        return type.cast(new RecordedTimes((_, time) -> time.plus(by)).in("", value));
+        return type.cast(new RecordedTimes(
+                        (field, time) -> field.equals(IN_THE_FUTURE) && by.isNegative() ? time : time.plus(by))
+                .in("", value));
     }
 
     /** {@link Instant#MIN} if there is none. */

@@ -73,15 +73,9 @@ final class ArchiveComparison {
      * @param archives whether WAL reaches the repository now
      */
     synchronized Result compare(
-            SystemIdentifier system, Stanza stanza, Archiver.Status archiver, boolean archives, BackupSpec declared)
+            SystemIdentifier system, Archiver.Status archiver, boolean archives, BackupSpec declared)
             throws IOException {
         var history = new HistoryFiles(data, files).read(archiver.timeline());
-        if (archives
-                && !caughtUp.equals(Optional.of(history.current()))
-                && stanza.current().isPresent()) {
-            offerRecent(stanza.current().get(), history, archiver);
-            caughtUp = Optional.of(history.current());
-        }
         var archive = read(system);
         if (archive.filter(first -> !known.containsAll(gaps(pathOf(first, history), archiver)))
                 .isPresent()) {
@@ -113,6 +107,24 @@ final class ArchiveComparison {
     }
 
     /** A checkpoint would remove what the former primary has not archived while a large archive is listed for the first time. */
+    synchronized void offerRecent(SystemIdentifier system, Archiver.Status archiver) {
+        if (caughtUp.equals(Optional.of(archiver.timeline()))) {
+            return;
+        }
+        caughtUp = Optional.of(archiver.timeline());
+        try {
+            var current = repository
+                    .info()
+                    .current()
+                    .filter(archive -> archive.system().equals(system));
+            if (current.isPresent()) {
+                offerRecent(current.get(), new HistoryFiles(data, files).read(archiver.timeline()), archiver);
+            }
+        } catch (IOException e) {
+            LOG.info("cannot compare the recent WAL with {}: {}", repository.name(), e.getMessage());
+        }
+    }
+
     private void offerRecent(Stanza.Archive current, TimelineHistory history, Archiver.Status archiver)
             throws IOException {
         Function<List<SystemArchive.WalRun>, WalPath> path = wal -> pathOf(
@@ -135,8 +147,15 @@ final class ArchiveComparison {
         if (sound.isEmpty() || backedUp.containsAll(links)) {
             return Optional.empty();
         }
-        if (!repository.manifestOf(sound.getLast().backup().label()).lacks(data).isEmpty()) {
-            return Optional.of("a tablespace was created after the last backup in " + repository.name());
+        try {
+            if (!repository
+                    .manifestOf(sound.getLast().backup().label())
+                    .lacks(data)
+                    .isEmpty()) {
+                return Optional.of("a tablespace was created after the last backup in " + repository.name());
+            }
+        } catch (IOException unreadable) {
+            return Optional.of(String.valueOf(unreadable.getMessage()));
         }
         backedUp = links;
         return Optional.empty();

@@ -108,6 +108,9 @@ public final class ArchiveWatch {
                 .isPresent();
         var unarchived = 0;
         comparisons.keySet().retainAll(repositories);
+        repositories.stream()
+                .filter(one -> archives && system.isPresent() && hasRoom.test(one.number()) && ownership.mayPush(one))
+                .forEach(one -> comparisonOf(one).offerRecent(system.orElseThrow(), status.orElseThrow()));
         for (var repository : repositories) {
             var isWritable = hasRoom.test(repository.number());
             try {
@@ -120,9 +123,8 @@ public final class ArchiveWatch {
                     unarchived++;
                 }
                 if (status.isPresent() && system.isPresent()) {
-                    results.add(comparisons
-                            .computeIfAbsent(repository, _ -> new ArchiveComparison(home.data(), files, repository))
-                            .compare(system.get(), stanza, status.get(), archives && isWritable, backups));
+                    results.add(comparisonOf(repository)
+                            .compare(system.get(), status.get(), archives && isWritable, backups));
                 }
             } catch (IOException e) {
                 troubles.add((repositories.size() > 1 ? repository.name() + ": " : "") + e.getMessage());
@@ -145,6 +147,10 @@ public final class ArchiveWatch {
                         : Optional.of(String.join("; ", troubles)),
                 Optional.empty(),
                 Optional.of(unarchived == repositories.size()));
+    }
+
+    private ArchiveComparison comparisonOf(BackrestRepository repository) {
+        return comparisons.computeIfAbsent(repository, _ -> new ArchiveComparison(home.data(), files, repository));
     }
 
     /** Another backup of damaged data would be damaged too. */

@@ -76,6 +76,9 @@ public record BackrestFiles(Home home) {
             Files.deleteIfExists(configuration(2));
             Files.deleteIfExists(configuration(1));
         }
+        // The script locks these, and could not create them on a full disk.
+        files.touch(directory().resolve("push-1.turn"));
+        files.touch(directory().resolve("push-2.turn"));
         files.update(directory().resolve(PUSH_SCRIPT), PUSH_SCRIPT_TEXT);
     }
 

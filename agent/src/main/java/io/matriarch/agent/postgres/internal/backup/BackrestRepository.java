@@ -39,7 +39,7 @@ public final class BackrestRepository {
     private final ClusterName cluster;
     private final ProgramRunner commands;
     private final SortedMap<String, WalListing> listings = new TreeMap<>();
-    private volatile Optional<Map.Entry<String, Stanza>> lastInfo = Optional.empty();
+    private final StanzaCache cache = new StanzaCache();
     private volatile Optional<Map.Entry<String, BackupManifest>> lastManifest = Optional.empty();
 
     BackrestRepository(String name, Path configuration, ClusterName cluster, ProgramRunner commands) {
@@ -121,27 +121,24 @@ public final class BackrestRepository {
     private Stanza backups(Optional<Restoration> wanted) throws IOException {
         var path = "backup/%s/backup.info".formatted(cluster);
         var file = list(path).path(".");
-        var version = file + " " + Files.getLastModifiedTime(configuration);
-        var known = lastInfo.filter(last -> last.getKey().equals(version) && wanted.isEmpty());
-        if (known.isPresent()) {
-            return known.get().getValue();
+        if (file.path("size").asLong() >= CACHED_FROM_BYTES) {
+            return cache.get(
+                    file + " " + Files.getLastModifiedTime(configuration), wanted, selected -> load(path, selected));
         }
-        var isLarge = file.path("size").asLong() >= CACHED_FROM_BYTES;
         try {
-            var stanza = get(path, () -> new BackupInfoFile(wanted), info -> info::read)
-                    .stanza();
-            if (isLarge && wanted.isEmpty()) {
-                lastInfo = Optional.of(Map.entry(version, stanza));
-            }
-            return stanza;
+            return load(path, wanted);
         } catch (IOException unreadable) {
             // pgBackRest tells a stanza that does not exist yet from a damaged one, and explains a wrong passphrase.
-            var problem = isLarge ? Optional.<String>empty() : BackrestInfo.problem(ask("--output=json", "info"));
-            if (problem.isEmpty() && !file.isMissingNode()) {
+            var problem = BackrestInfo.problem(ask("--output=json", "info"));
+            if (problem.isEmpty() && file.has("size")) {
                 throw unreadable;
             }
             return new Stanza(List.of(), problem, Optional.empty(), 0, 0);
         }
+    }
+
+    private Stanza load(String path, Optional<Restoration> wanted) throws IOException {
+        return get(path, () -> new BackupInfoFile(wanted), info -> info::read).stanza();
     }
 
     /** Reads a file of which pgBackRest keeps a copy, or else that copy. */
@@ -167,7 +164,7 @@ public final class BackrestRepository {
     }
 
     /** Its backups and WAL. After the rollback of an upgrade a system has several archive directories, and recovery reads all of them. */
-    synchronized Catalog.Repository read(Optional<Restoration> wanted) {
+    Catalog.Repository read(Optional<Restoration> wanted) {
         try {
             var stanza = backups(wanted);
             var bySystem = stanza.archives().stream()
@@ -194,7 +191,7 @@ public final class BackrestRepository {
         return read(Optional.empty());
     }
 
-    private SystemArchive read(Stanza.Archive described, List<Stanza.Archive> parts) throws IOException {
+    private synchronized SystemArchive read(Stanza.Archive described, List<Stanza.Archive> parts) throws IOException {
         var forks = new ArrayList<SystemArchive.Fork>();
         var wal = new ArrayList<SystemArchive.WalRun>();
         for (var part : parts.reversed()) {

@@ -121,8 +121,8 @@ public final class BackrestRestore {
                 .system()
                 .equals(Optional.of(source.plan().archive().system()));
         try {
-            new DataLayout(home.data(), files).prepare(target);
             new RestoreCheck(home, source, restoration.target(), false).require();
+            new DataLayout(home.data(), files).prepare(target);
             copy(recovery, progress);
             recovery.recover(
                     isSameSystem ? new HistoryFiles(home.data(), files).highest() : new Timeline(1),

@@ -15,57 +15,84 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** One backup as {@code backup.info} describes it. */
-record BackupEntry(String label, JsonNode fields) {
+/**
+ * One backup as {@code backup.info} describes it. It is small, because the agent's heap grows with what survives a collection.
+ *
+ * @param listed with 0/0 for a position that is not recorded
+ * @param firstWal the name of its first segment; empty if it has none
+ */
+record BackupEntry(SystemArchive.StoredBackup listed, String firstWal, String lastWal) {
 
     private static final long DEFAULT_SEGMENT_BYTES = 16L << 20;
     private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
 
-    int system() {
-        return fields.path("db-id").asInt();
+    static BackupEntry of(String label, JsonNode fields) {
+        var first = fields.path("backup-archive-start").asText();
+        var last = fields.path("backup-archive-stop").asText();
+        var hasWal = SEGMENT.matcher(first).matches() && SEGMENT.matcher(last).matches();
+        var backup = new ArchiveReport.Backup(
+                label,
+                label.endsWith("F") ? BackupType.FULL : label.endsWith("D") ? BackupType.DIFF : BackupType.INCR,
+                Instant.ofEpochSecond(fields.path("backup-timestamp-start").asLong()),
+                Instant.ofEpochSecond(fields.path("backup-timestamp-stop").asLong()),
+                fields.path("backup-info-size").asLong(),
+                fields.path("backup-info-repo-size-delta").asLong(),
+                Lsn.parse(fields.path("backup-lsn-start").asText("0/0")),
+                Lsn.parse(fields.path("backup-lsn-stop").asText("0/0")));
+        var listed = new SystemArchive.StoredBackup(
+                backup,
+                new Timeline(hasWal ? Integer.parseInt(last, 0, 8, 16) : 1),
+                fields.path("backup-error").asBoolean(),
+                annotation(fields, BackrestBackup.INSTANCE),
+                annotation(fields, BackrestBackup.FALLBACK),
+                Optional.of(
+                                "it names no WAL, like any backup that was taken offline; only pgbackrest itself restores it")
+                        .filter(_ -> !hasWal));
+        return new BackupEntry(listed, hasWal ? first : "", last);
+    }
+
+    static Stream<StanzaOwner> owners(JsonNode fields) {
+        return Stream.of(StanzaOwner.TAKEN_BY, StanzaOwner.TAKEN_OVER_BY)
+                .flatMap(key -> annotation(fields, key).flatMap(value -> StanzaOwner.parse(key, value)).stream());
+    }
+
+    String label() {
+        return listed.backup().label();
     }
 
     boolean isFull() {
-        return label.endsWith("F");
+        return listed.backup().type() == BackupType.FULL;
     }
 
     boolean isSound() {
-        return hasWal() && !fields.path("backup-error").asBoolean();
-    }
-
-    Stream<StanzaOwner> owners() {
-        return Stream.of(StanzaOwner.TAKEN_BY, StanzaOwner.TAKEN_OVER_BY)
-                .flatMap(key -> annotation(key).flatMap(value -> StanzaOwner.parse(key, value)).stream());
+        return listed.sound();
     }
 
     /** False for a target whose place only replay shows. */
     boolean endsBefore(RecoveryTarget target) {
         return target instanceof RecoveryTarget.Moment(var at)
-                ? time("stop").isBefore(at)
+                ? listed.backup().endedAt().isBefore(at)
                 : target instanceof RecoveryTarget.Position(var lsn)
                         && lsn.isAtLeast(stored(DEFAULT_SEGMENT_BYTES).backup().to());
     }
 
     /** Before 2.38 pgBackRest recorded only the names of the first and the last segment, so both count as a whole. */
     SystemArchive.StoredBackup stored(long segmentBytes) {
+        if (hasPositions() || firstWal.isEmpty()) {
+            return listed;
+        }
+        var known = listed.backup();
         var backup = new ArchiveReport.Backup(
-                label,
-                isFull() ? BackupType.FULL : label.endsWith("D") ? BackupType.DIFF : BackupType.INCR,
-                time("start"),
-                time("stop"),
-                fields.path("backup-info-size").asLong(),
-                fields.path("backup-info-repo-size-delta").asLong(),
-                lsn("start").orElseGet(() -> boundary(segment("start"), 0, segmentBytes)),
-                lsn("stop").orElseGet(() -> boundary(segment("stop"), 1, segmentBytes)));
+                known.label(),
+                known.type(),
+                known.startedAt(),
+                known.endedAt(),
+                known.bytes(),
+                known.storedBytes(),
+                boundary(firstWal, 0, segmentBytes),
+                boundary(lastWal, 1, segmentBytes));
         return new SystemArchive.StoredBackup(
-                backup,
-                timeline(),
-                fields.path("backup-error").asBoolean(),
-                annotation(BackrestBackup.INSTANCE),
-                annotation(BackrestBackup.FALLBACK),
-                Optional.of(
-                                "it names no WAL, like any backup that was taken offline; only pgbackrest itself restores it")
-                        .filter(_ -> !hasWal()));
+                backup, listed.timeline(), listed.damaged(), listed.source(), listed.whyNoStandby());
     }
 
     /** pgBackRest does not list the segment size. It is the one by which each backup's first position lies in its first WAL file. */
@@ -74,43 +101,26 @@ record BackupEntry(String label, JsonNode fields) {
                         LongStream.of(DEFAULT_SEGMENT_BYTES),
                         LongStream.rangeClosed(20, 30).map(bits -> 1L << bits))
                 .filter(bytes -> entries.stream()
-                        .allMatch(entry -> entry.lsn("start")
-                                .map(start -> Quarantine.segmentName(entry.timeline(), start, bytes)
-                                        .equals(entry.segment("start")))
-                                .orElse(true)))
+                        .filter(BackupEntry::hasPositions)
+                        .allMatch(entry -> Quarantine.segmentName(
+                                        entry.listed.timeline(),
+                                        entry.listed.backup().from(),
+                                        bytes)
+                                .equals(entry.firstWal)))
                 .findFirst()
                 .orElse(DEFAULT_SEGMENT_BYTES);
     }
 
-    private boolean hasWal() {
-        return SEGMENT.matcher(segment("start")).matches()
-                && SEGMENT.matcher(segment("stop")).matches();
+    private boolean hasPositions() {
+        return !listed.backup().to().equals(Lsn.ZERO);
     }
 
-    private Timeline timeline() {
-        return new Timeline(hasWal() ? Integer.parseInt(segment("stop"), 0, 8, 16) : 1);
+    private static Lsn boundary(String name, int segmentsLater, long segmentBytes) {
+        return new Lsn((Long.parseLong(name, 8, 16, 16) << 32)
+                + (Long.parseLong(name, 16, 24, 16) + segmentsLater) * segmentBytes);
     }
 
-    private Lsn boundary(String name, int segmentsLater, long segmentBytes) {
-        return hasWal()
-                ? new Lsn((Long.parseLong(name, 8, 16, 16) << 32)
-                        + (Long.parseLong(name, 16, 24, 16) + segmentsLater) * segmentBytes)
-                : Lsn.ZERO;
-    }
-
-    private String segment(String end) {
-        return fields.path("backup-archive-" + end).asText();
-    }
-
-    private Optional<Lsn> lsn(String end) {
-        return Optional.ofNullable(fields.path("backup-lsn-" + end).textValue()).map(Lsn::parse);
-    }
-
-    private Instant time(String end) {
-        return Instant.ofEpochSecond(fields.path("backup-timestamp-" + end).asLong());
-    }
-
-    private Optional<String> annotation(String key) {
+    private static Optional<String> annotation(JsonNode fields, String key) {
         return Optional.ofNullable(fields.path("backup-annotation").path(key).textValue());
     }
 }

@@ -56,7 +56,8 @@ final class BackupInfoFile {
                 checksum = pair[1].replace("\"", "");
             } else {
                 var before = section.equals(digested) ? "," : (digested.isEmpty() ? "{\"" : "},\"") + section + "\":{";
-                digest.update((before + '"' + pair[0] + "\":" + pair[1]).getBytes(StandardCharsets.UTF_8));
+                digest.update((before + '"' + pair[0] + "\":").getBytes(StandardCharsets.UTF_8));
+                digest.update(pair[1].getBytes(StandardCharsets.UTF_8));
                 digested = section;
                 take(section, pair[0], pair[1]);
             }
@@ -72,10 +73,11 @@ final class BackupInfoFile {
         if (section.equals("db:history")) {
             systems.put(Integer.valueOf(key), JSON.readTree(value));
         } else if (section.equals("backup:current")) {
-            var entry = new BackupEntry(key, JSON.readTree(withoutReferences(value)));
-            backups.computeIfAbsent(entry.system(), _ -> new BackupSelection(wanted))
+            var fields = JSON.readTree(withoutReferences(value));
+            var entry = BackupEntry.of(key, fields);
+            backups.computeIfAbsent(fields.path("db-id").asInt(), _ -> new BackupSelection(wanted))
                     .offer(entry);
-            owner = Stream.concat(owner.stream(), entry.owners()).max(StanzaOwner.PRECEDENCE);
+            owner = Stream.concat(owner.stream(), BackupEntry.owners(fields)).max(StanzaOwner.PRECEDENCE);
             count++;
             unsoundFull += entry.isFull() && !entry.isSound() ? 1 : 0;
         }

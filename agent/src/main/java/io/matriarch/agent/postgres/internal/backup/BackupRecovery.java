@@ -57,8 +57,6 @@ public record BackupRecovery(
     /** PostgreSQL's words. */
     static final String MISSED = "recovery ended before configured recovery target was reached";
 
-    public static final String LATER_TABLESPACE = "a tablespace was created after backup";
-
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSx");
 
     /**
@@ -309,7 +307,7 @@ public record BackupRecovery(
     }
 
     static String laterTablespace(RestorePlan plan) {
-        return LATER_TABLESPACE
+        return RestorePlan.LATER_TABLESPACE
                 + " %s began, and replaying that would write to its location, which may be in use: use a later backup, or a new cluster on other hosts (pg_pitr)"
                         .formatted(plan.backup().label());
     }

@@ -2,9 +2,11 @@ package io.matriarch.agent.postgres.internal.backup;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.internal.directory.DataReplacement;
+import io.matriarch.agent.postgres.internal.directory.RestoredData;
 import io.matriarch.agent.postgres.internal.server.ControlBytes;
 import io.matriarch.agent.postgres.internal.server.DiskSpace;
 import io.matriarch.agent.postgres.internal.server.Inodes;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.wal.ReplayedWal;
 import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.internal.disk.DiskLimits;
@@ -33,6 +35,12 @@ public record RestoreCheck(Home home, RestoreSources.Source source, RecoveryTarg
             if (replaysCreationOf(link)) {
                 throw new IOException(BackupRecovery.laterTablespace(source.plan()));
             }
+        }
+        // A restore first deletes what earlier ones have left, and asks again.
+        if (!isCopy
+                && !(ServerFiles.siblings(home.data(), RestoredData.BEING_MADE).isEmpty()
+                        && ServerFiles.siblings(home.data(), RestoredData.MADE).isEmpty())) {
+            return;
         }
         for (var need : needs(manifest).entrySet()) {
             var lack = DiskSpace.at(need.getKey())

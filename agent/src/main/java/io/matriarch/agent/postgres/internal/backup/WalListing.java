@@ -70,7 +70,9 @@ final class WalListing {
         }
         var due = Stream.of(
                         names.stream().filter(name -> !subdirectories.containsKey(name)),
-                        names.stream().filter(name -> !isComplete(name)).limit(PER_REFRESH),
+                        names.stream()
+                                .filter(name -> subdirectories.containsKey(name) && !isComplete(name))
+                                .limit(PER_REFRESH),
                         subdirectories.keySet().stream().limit(PER_REFRESH))
                 .flatMap(some -> some)
                 .distinct()

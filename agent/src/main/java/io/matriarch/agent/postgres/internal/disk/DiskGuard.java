@@ -9,6 +9,7 @@ import io.matriarch.agent.postgres.internal.server.Postmaster;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Signal;
 import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.cluster.SteadyClock;
 import io.matriarch.disk.internal.DiskPolicy;
 import io.matriarch.disk.internal.DiskPolicy.Action;
 import io.matriarch.disk.internal.DiskPolicy.Role;
@@ -25,13 +26,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -52,7 +56,7 @@ public final class DiskGuard implements AutoCloseable {
     private static final Duration IDLE = Duration.ofSeconds(10);
 
     private static final Duration QUERY = Duration.ofMillis(500);
-    private static final Duration LONGEST_LISTING = Duration.ofSeconds(16);
+    private static final Duration LONGEST_LISTING = Duration.ofMinutes(1);
     private static final Duration CHECKPOINT = Duration.ofMinutes(10);
     private static final Duration BETWEEN_CHECKPOINTS = Duration.ofSeconds(1);
     private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
@@ -67,6 +71,7 @@ public final class DiskGuard implements AutoCloseable {
     private final Waiting waiting;
     private final InstantSource clock;
     private final Sql sql;
+    private final Sql lister;
     private final WriteBarrier barrier;
     private final Thread thread =
             Thread.ofPlatform().name("disk guard").daemon().unstarted(this::run);
@@ -81,7 +86,7 @@ public final class DiskGuard implements AutoCloseable {
     private Optional<Thread> checkpoint = Optional.empty();
     private Deadline nextWarning;
     private Deadline allReconnecting;
-    private Duration listing = QUERY;
+    private Optional<CompletableFuture<Optional<WalRetention>>> listing = Optional.empty();
     private boolean mustReload;
     /** Whether the server has not answered since it was started or promoted on a filling disk. */
     private boolean restarted;
@@ -106,8 +111,9 @@ public final class DiskGuard implements AutoCloseable {
         this.settings = settings;
         this.handsOff = handsOff;
         this.waiting = waiting;
-        this.clock = clock;
+        this.clock = new SteadyClock(clock, waiting.ticker());
         sql = superuser();
+        lister = superuser();
         barrier = new WriteBarrier(
                 sql, database -> new Sql(() -> Sql.Target.inside(home, settings.get(), database), waiting.ticker()));
         nextWarning = waiting.deadline(Duration.ZERO);
@@ -161,6 +167,7 @@ public final class DiskGuard implements AutoCloseable {
         }
         barrier.lift();
         sql.close();
+        lister.close();
     }
 
     private void round() throws IOException, InterruptedException {
@@ -198,20 +205,30 @@ public final class DiskGuard implements AutoCloseable {
         restarted = (restarted || role != lastRole) && !state.episodes().isEmpty();
         lastRole = role;
         var asks = role != Role.STOPPED && measured.stream().anyMatch(DiskPolicy.Volume::dependsOnWal);
+        if (!asks && listing.map(CompletableFuture::isDone).orElse(true)) {
+            listing = Optional.empty();
+            lister.hangUp();
+        }
         return new DiskPolicy.Input(
                 measured, role, mayRefuse(), asks ? retention().map(this::withReconnecting) : Optional.empty());
     }
 
-    /** The query lists pg_wal. After a timeout it gets twice the time, but only once the write barrier no longer waits for this thread. */
-    private Optional<WalRetention> retention() {
-        var mayWait = !mayRefuse()
-                || !state.episodes().values().stream()
-                        .allMatch(episode -> episode.fullSince().isEmpty());
-        var answer = sql.ask(mayWait ? listing : QUERY, DiskQueries::wal).toOptional();
-        if (answer.isEmpty()) {
-            listing = Collections.min(List.of(listing.multipliedBy(2), LONGEST_LISTING));
+    /** The query lists pg_wal. If that takes long, a later round gets its answer, and the write barrier does not wait. */
+    private Optional<WalRetention> retention() throws InterruptedException {
+        if (listing.isEmpty()) {
+            listing = Optional.of(CompletableFuture.supplyAsync(
+                    () -> lister.ask(LONGEST_LISTING, DiskQueries::wal).toOptional(), Thread::startVirtualThread));
         }
-        return answer;
+        try {
+            var answer = listing.get().get(QUERY.toMillis(), TimeUnit.MILLISECONDS);
+            listing = Optional.empty();
+            return answer;
+        } catch (ExecutionException bug) {
+            listing = Optional.empty();
+            throw new IllegalStateException(bug);
+        } catch (TimeoutException slow) {
+            return Optional.empty();
+        }
     }
 
     private WalRetention withReconnecting(WalRetention wal) {

@@ -11,6 +11,7 @@ import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.Preparation;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.recovery.internal.RestorePlan;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -49,8 +50,7 @@ record CopyRestore(JobRun run, int niceness) {
             restore(source, target);
         } catch (IOException e) {
             // No manifest shows a tablespace that was created and dropped again.
-            if (source.equals(sources.getFirst())
-                    || !ServerFiles.describe(e).contains(BackupRecovery.LATER_TABLESPACE)) {
+            if (source.equals(sources.getFirst()) || !ServerFiles.describe(e).contains(RestorePlan.LATER_TABLESPACE)) {
                 throw e;
             }
             run.directory().delete();

@@ -17,6 +17,7 @@ import io.matriarch.agent.postgres.internal.wal.LeaderHistory;
 import io.matriarch.agent.postgres.internal.wal.OwnWal;
 import io.matriarch.agent.postgres.internal.wal.Quarantine;
 import io.matriarch.agent.postgres.internal.wal.Timelines;
+import io.matriarch.agent.postgres.internal.wal.TornRecord;
 import io.matriarch.agent.postgres.internal.wal.WalDifference;
 import io.matriarch.agent.postgres.internal.wal.WalFiles;
 import io.matriarch.agent.postgres.internal.wal.WalPiece;
@@ -149,6 +150,9 @@ public final class Comparison {
         }
         var fit = unlessForked(Fitness.of(ours, theirs), ours, theirs, history);
         if (survey.damage().isEmpty()) {
+            if (fit instanceof Fit.CanStream) {
+                new TornRecord(histories, wal).passOver(survey, ours.history().current(), theirs.history());
+            }
             return fit instanceof Fit.CanStream
                     ? ifWalIsKept(wal.gap().orElse(ours.end()), leader, theirs, history)
                     : fit;

@@ -143,6 +143,16 @@ public final class LeaderHistory implements AutoCloseable {
         }
     }
 
+    /** pg_ls_waldir also reads the size of each file, but a foreign upstream need only have granted pg_monitor. */
+    private static String walNames(Connection connection) throws SQLException {
+        return Sql.values(
+                                connection,
+                                "SELECT has_function_privilege('pg_catalog.pg_ls_dir(text, boolean, boolean)', 'execute')")
+                        .equals(List.of("t"))
+                ? "pg_catalog.pg_ls_dir('pg_wal', true, false) name"
+                : "pg_catalog.pg_ls_waldir()";
+    }
+
     /** @param segment the name of a WAL file, without the timeline */
     public Sql.Answer<Kept> keptFor(String slot, String segment) {
         return sql.ask(ANSWER, connection -> {
@@ -150,9 +160,8 @@ public final class LeaderHistory implements AutoCloseable {
                     SELECT coalesce(bool_or(substr(name, 9) = ?) OR bool_and(substr(name, 9) COLLATE "C" < ?), true),
                            NOT EXISTS (SELECT FROM pg_catalog.pg_replication_slots
                                        WHERE slot_name = ? AND (active OR wal_status IS DISTINCT FROM 'lost'))
-                    FROM pg_catalog.pg_ls_dir('pg_wal', true, false) name
-                    WHERE octet_length(name) = 24 AND ltrim(name, '0123456789ABCDEF') = ''
-                    """)) {
+                    FROM %s WHERE octet_length(name) = 24 AND ltrim(name, '0123456789ABCDEF') = ''
+                    """.formatted(walNames(connection)))) {
                 statement.setString(1, segment);
                 statement.setString(2, segment);
                 statement.setString(3, slot);

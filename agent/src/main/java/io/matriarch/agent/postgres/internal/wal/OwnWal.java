@@ -72,6 +72,10 @@ public final class OwnWal {
 
     /** Remembers a position, so that the end is found from there. */
     public void saw(PostgresReport report) {
+        if (settled.known().isPresent() && !isStopped()) {
+            // Somebody else has started it.
+            settled.grow();
+        }
         report.position().ifPresent(this::saw);
         if (!isBehindMark(report)) {
             report.system().ifPresent(system -> positionIn(report).ifPresent(position -> mark.set(system, position)));

@@ -11,6 +11,7 @@ use() { # REPOSITORY
     [ -e "$directory/repo2.conf" ] || config=$directory/pgbackrest.conf
     spool=$directory/spool/$1/archive/$stanza/out
     locks=$directory/lock/$1
+    turn=$directory/push-$1.turn
     read_only=$directory/read-only-$1
 }
 
@@ -91,7 +92,7 @@ push() { # REPOSITORY
     use "$1"
     ! is_suspended || return 0
     # One caller at a time: that of a crashed server may still run. The asynchronous process closes the descriptor.
-    { flock -w 60 9 && push_locked; } 9<>"$config"
+    { flock -w 60 9 && push_locked; } 9<>"$turn"
 }
 
 push_locked() {
@@ -109,7 +110,7 @@ push_locked() {
 push_ahead() {
     for repository in 1 2; do
         use "$repository"
-        if ! is_suspended && has "$file"; then { flock -n 9 && push_histories && push_next; } 9<>"$config"; fi
+        if ! is_suspended && has "$file"; then { flock -n 9 && push_histories && push_next; } 9<>"$turn"; fi
     done
 } >/dev/null 2>&1
 

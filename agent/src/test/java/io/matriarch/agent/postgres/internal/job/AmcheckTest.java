@@ -2,6 +2,9 @@ package io.matriarch.agent.postgres.internal.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 final class AmcheckTest {
@@ -41,5 +44,21 @@ final class AmcheckTest {
                         "heap table \"app.public.a\", block 3, offset 2: xmin 9 precedes relation freeze threshold 0:700",
                         "btree index \"app.public.b\": item order invariant violated for index \"b\"");
         assertThat(report.unchecked()).singleElement().asString().contains("conflict with recovery");
+    }
+
+    @Test
+    void manyOtherErrorsHideNoDamage() throws IOException {
+        var others = "btree index \"d.s.other\":\n    ERROR:  40001: canceling statement\n".repeat(10_000);
+        var output =
+                others + "btree index \"d.s.broken\":\n    ERROR:  XX002: item order invariant violated\n" + others;
+        var kept = new StringBuilder();
+
+        Amcheck.condense(new ByteArrayInputStream(output.getBytes(StandardCharsets.UTF_8)), true, kept);
+
+        assertThat(Amcheck.Report.parse(kept.toString(), true).damage())
+                .singleElement()
+                .asString()
+                .contains("broken");
+        assertThat(kept.length()).isLessThan(10_000);
     }
 }

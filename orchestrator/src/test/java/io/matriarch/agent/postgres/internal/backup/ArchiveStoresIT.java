@@ -132,6 +132,47 @@ final class ArchiveStoresIT {
     }
 
     @Test
+    void aSmallFileAtTheHeadOfTheQueueDoesNotLiftItsLimit() throws Exception {
+        try (var cluster = BackedUpHerd.of(stores, "pgbackrest_options: { archive_push_queue_max: 64MiB }")) {
+            var home = cluster.primary().home();
+            signalArchiver(cluster, "STOP");
+            stores.sh("chmod 0 %s/backup && cd %s/pg_wal && echo label >%3$s && touch archive_status/%3$s.ready"
+                    .formatted(home.directory(), home.data(), "000000010000000000000000.00000028.backup"));
+            var first = cluster.commitAndSwitch();
+            for (var i = 0; i < 17; i++) {
+                cluster.commitAndSwitch();
+            }
+            signalArchiver(cluster, "CONT");
+
+            Eventually.asserting(
+                    Herd.LIMIT, () -> assertThat(cluster.primary().log()).contains("dropped WAL file '" + first));
+        }
+    }
+
+    @Test
+    void aDirectPushEndsTheAsynchronousOneThatHasTimedOut() throws Exception {
+        try (var cluster = BackedUpHerd.of(
+                stores,
+                "pgbackrest_repo: { local: { %s } }".formatted(stores.minio()),
+                "pgbackrest_options: { archive_timeout: 3 }")) {
+            cluster.awaitNoBacklog();
+            signalArchiver(cluster, "STOP");
+            stores.signal("STOP");
+            String[] segments = {cluster.commitAndSwitch(), cluster.commitAndSwitch()};
+            signalArchiver(cluster, "CONT");
+
+            Eventually.asserting(
+                    Herd.LIMIT, () -> assertThat(pushers(cluster)).anyMatch(title -> title.contains(":async")));
+            Eventually.asserting(
+                    Herd.LIMIT,
+                    () -> assertThat(pushers(cluster)).anyMatch(title -> title.contains("--no-archive-async")));
+            assertThat(pushers(cluster)).noneMatch(title -> title.contains("archive-push:"));
+            stores.signal("CONT");
+            cluster.awaitArchived(1, segments);
+        }
+    }
+
+    @Test
     void aFullDiskSuspendsOnlyTheRepositoryOnIt() throws Exception {
         try (var cluster = BackedUpHerd.of(
                 stores, "pgbackrest_repo: { s3: { %s } }".formatted(stores.minio()), "pgbackrest_second_method: s3")) {

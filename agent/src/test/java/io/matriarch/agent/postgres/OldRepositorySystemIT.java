@@ -1,0 +1,91 @@
+package io.matriarch.agent.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.internal.backup.BackrestFiles;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.backup.RestoreQuery;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.recovery.internal.RestorePlan;
+import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a repository collects over the years, with a real pgBackRest. */
+class OldRepositorySystemIT {
+
+    private final JobFixture cluster = new JobFixture();
+    private final Herd.Animal primary = cluster.primary;
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void aNewTablespaceFailsTheDryRunUntilTheBackupThatItAsksFor() throws IOException {
+        Herd.assertDone(cluster.backUp(BackupType.FULL));
+        var location = primary.home().directory().resolve("space");
+        new ServerFiles(Herd.account()).directory(location);
+        primary.execute("CREATE TABLESPACE later LOCATION '%s'".formatted(location), "SELECT pg_sleep(1)");
+
+        assertThat(obstacle().orElseThrow()).startsWith(RestorePlan.LATER_TABLESPACE);
+        cluster.look();
+        Eventually.asserting(Herd.LIMIT.multipliedBy(3), () -> {
+            cluster.look();
+            assertThat(cluster.report
+                            .archive()
+                            .flatMap(ArchiveHealth::backupNeeded)
+                            .orElse(""))
+                    .contains("a tablespace was created");
+        });
+        Herd.assertDone(cluster.backUp(BackupType.INCR));
+        assertThat(obstacle()).isEmpty();
+    }
+
+    @Test
+    void aBackupFollowsOneFromAHostFurtherEast() {
+        cluster.look();
+        byHand("TZ=UTC-9", "--type=full", "backup");
+
+        Herd.assertDone(cluster.backUp(BackupType.INCR));
+        Herd.assertDone(cluster.backUp(BackupType.FULL));
+    }
+
+    @Test
+    void aBackupWithoutConfigurationFilesPassesADrill() {
+        cluster.look();
+        byHand(
+                "TZ=UTC",
+                "--exclude=postgresql.conf",
+                "--exclude=pg_hba.conf",
+                "--exclude=pg_ident.conf",
+                "--type=full",
+                "backup");
+
+        assertThat(cluster.drill(false).problem()).isEmpty();
+    }
+
+    private Optional<String> obstacle() {
+        var query = new RestoreQuery(Restoration.to(new RecoveryTarget.EndOfWal()), Optional.empty(), true);
+        return cluster.work
+                .catalog(primary.settings(), true, Optional.of(query))
+                .obstacle();
+    }
+
+    private void byHand(String zone, String... words) {
+        var command = new ArrayList<>(List.of("env", zone));
+        command.addAll(new BackrestFiles(primary.home()).command(primary.settings(), words));
+        assertThat(new Commands(Herd.account(), primary.home().directory()).run(command, Herd.LIMIT))
+                .isInstanceOfSatisfying(
+                        Commands.Ran.Exited.class,
+                        exited -> assertThat(exited.code()).as("%s", exited).isZero());
+    }
+}
