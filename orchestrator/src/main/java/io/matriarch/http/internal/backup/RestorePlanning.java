@@ -22,7 +22,6 @@ import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.recovery.internal.RestorePlanner;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +98,7 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
     }
 
     /**
-     * The first of those hosts whose agent finds no obstacle, else the first that has not answered in time. Fails with a {@link Rejection} if
+     * The first of those hosts whose agent finds no obstacle in time. Fails with a {@link Rejection} if
      * each has an obstacle.
      */
     public CompletionStage<InstanceId> firstAble(List<InstanceId> hosts, RestoreQuery check) {
@@ -116,8 +115,7 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
                     return hosts.stream()
                             .filter(id -> of.apply(id).obstacle().isEmpty()
                                     && !obstacles.contains(RestorePlan.LATER_TABLESPACE))
-                            .min(Comparator.comparing(
-                                    id -> of.apply(id).problem().isPresent()))
+                            .findFirst()
                             .orElseThrow(() -> new Rejection(Fault.NOT_RESTORABLE, obstacles));
                 });
     }
