@@ -82,6 +82,7 @@ def recovery(cluster: Cluster) -> None:
     cluster.matriarch("restore", f"--time={target}", patience)
     cluster.await_ready()
     require(cluster.sql("TABLE dropped", "DROP TABLE dropped") == ["1"], "the restore lacks the table")
+    require(len(list(cluster.hosts.directory.glob("volumes/*/*before-restore*"))) == 1, "a rewind has copied old data")
     for replaced in list(cluster.hosts.directory.glob("[nv]*/*/*before-restore*")):  # in nodes and volumes
         shutil.rmtree(replaced)
     settle(cluster)

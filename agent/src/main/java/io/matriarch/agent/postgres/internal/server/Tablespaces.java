@@ -12,12 +12,15 @@ import java.util.TreeMap;
 
 /**
  * Only the data directory in use has its files in a tablespace's location. Every other one, being built or replaced, has them in a holding
- * directory on the same file system: {@code <location>.matriarch-<tag>}, or {@code <location>/.matriarch-<tag>} where the location is a mount
+ * directory on the same file system: {@code <location>.matriarch-<tag>}, or {@code <location>/pgsql_tmp.matriarch-<tag>} where the location is a mount
  * point. Each step can be repeated after a crash.
  */
 public final class Tablespaces {
 
     private static final String HOLDING = ".matriarch-";
+
+    /** pg_rewind copies all else in a location to the standbys. Earlier versions used no prefix. */
+    private static final String NOT_COPIED = "pgsql_tmp";
 
     private final ServerFiles files;
 
@@ -30,7 +33,7 @@ public final class Tablespaces {
         var name = HOLDING + other.getFileName();
         return files.mayRename(location)
                 ? location.resolveSibling(location.getFileName() + name)
-                : location.resolve(name);
+                : location.resolve(Files.exists(location.resolve(name)) ? name : NOT_COPIED + name);
     }
 
     /**
@@ -146,7 +149,9 @@ public final class Tablespaces {
             return Optional.empty();
         }
         return Optional.of(
-                at == 0 ? Objects.requireNonNull(holding.getParent()) : holding.resolveSibling(name.substring(0, at)));
+                at == 0 || name.startsWith(NOT_COPIED + HOLDING)
+                        ? Objects.requireNonNull(holding.getParent())
+                        : holding.resolveSibling(name.substring(0, at)));
     }
 
     /** An unfinished copy may not say its version yet; it has written to holding directories only. */
