@@ -69,7 +69,7 @@ final class Errands {
     static boolean advance(Turn turn) {
         while (!turn.errands.isEmpty() && turn.duty.isIdle()) {
             var errand = turn.errands.getFirst();
-            if (turn.isDue(errand.sinceNanos() + LIMIT.toNanos()) && !growsWithData(turn, errand)) {
+            if (turn.isDue(errand.sinceNanos() + LIMIT.toNanos()) && !isRecovering(turn, errand)) {
                 finish(turn, Optional.of("timed out after " + LIMIT.toMinutes() + " minutes"));
                 continue;
             }
@@ -89,11 +89,10 @@ final class Errands {
         return !turn.duty.isIdle();
     }
 
-    /** A recovery and the steps of a clone end by themselves when they stall. */
-    private static boolean growsWithData(Turn turn, Errand errand) {
-        return errand.work() == ToAgent.Work.REINIT
-                ? !turn.server.isUp() && !turn.server.mayWrite()
-                : errand.begun() && turn.server.seen().state() == ServerState.STARTING;
+    /** The recovery after a restart grows with the data, and ends by itself when it stalls. */
+    private static boolean isRecovering(Turn turn, Errand errand) {
+        var state = turn.server.seen().state();
+        return errand.begun() && (state == ServerState.STARTING || state == ServerState.RUNNING);
     }
 
     private static boolean checkpoint(Turn turn) {
@@ -188,6 +187,12 @@ final class Errands {
             };
             if (own) {
                 finish(turn, failure);
+            } else if (work instanceof ServerWork.QuarantineWal && failure.isEmpty()) {
+                // That copy grows with the WAL, so the limit counts anew.
+                turn.errands = Stream.concat(
+                                Stream.of(new Errand(errand.operation(), errand.work(), errand.begun(), turn.now)),
+                                turn.errands.stream().skip(1))
+                        .toList();
             }
         });
     }

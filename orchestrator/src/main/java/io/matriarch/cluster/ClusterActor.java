@@ -50,9 +50,9 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.Catalog;
-import io.matriarch.protocol.internal.backup.RestoreQuery;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.clock.RecordedTimes;
+import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.story.EventNarrator;
 import io.matriarch.story.EventSentences;
 import java.time.Duration;
@@ -549,7 +549,7 @@ public final class ClusterActor
         var correction = clockWatch.correction(decision, clock.gap());
         if (correction.isPresent()) {
             return Effect()
-                    .persist(correction.get())
+                    .persist(List.<ClusterEvent>of(correction.get()))
                     .thenRun((ClusterState next) -> {
                         jump(correction.get().by());
                         onPersisted(List.of(correction.get()));

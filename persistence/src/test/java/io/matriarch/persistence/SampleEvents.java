@@ -362,7 +362,7 @@ public final class SampleEvents {
                                 at(30),
                                 Optional.of("etcd is unreachable")),
                         at(31)),
-                new ClockCorrected(Duration.ofHours(-1), Optional.of(3), Instant.parse("2026-01-02T03:04:05Z")),
+                new ClockCorrected(Duration.ofHours(-1), Optional.of(3), at(31)),
                 new TerminationDecided(
                         operation(41), true, List.of("pid 4711 (psql, 10.0.0.7, since 12:00:01 UTC)"), at(31)),
                 new EtcdMoveEnded(operation(40), false, "the move was cancelled", at(31)),

@@ -377,6 +377,9 @@ public final class LocalPostgres implements PostgresServer {
             installation.forgetSocketLock(settings);
             installation.forgetUndoneAlterations();
             slots.beforeStart(role instanceof StartAs.Standby);
+            if (role instanceof StartAs.Standby(var leader, var _)) {
+                comparison.passOverTornRecord(leader);
+            }
             new WalFiles(home.data()).extendTruncated(inspection.control());
             histories.dropUnusedPlaceholders();
             guard.suspend();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.agent.postgres.internal.backup.BackrestFiles;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
-import io.matriarch.protocol.internal.backup.RestoreQuery;
+import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;

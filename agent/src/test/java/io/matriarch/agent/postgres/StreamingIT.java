@@ -434,6 +434,10 @@ class StreamingIT {
 
             var outside = new Upstream("upstream", leader.address(), leader.port());
             assertThat(herd.member(2).server().fitFor(outside)).isInstanceOf(Fit.WalRemoved.class);
+            herd.member(1).execute("REVOKE EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean) FROM replicator");
+            assertThat(herd.member(2).server().fitFor(outside))
+                    .as("pg_monitor is enough")
+                    .isInstanceOf(Fit.WalRemoved.class);
             herd.member(1).execute("REVOKE pg_monitor FROM replicator");
             assertThat(herd.member(2).server().fitFor(outside))
                     .as("it could not be told whether it ever streams again")

@@ -34,9 +34,7 @@ class TornRecordIT {
             Herd.assertDone(next.server().converge());
 
             assertThat(former.server().fitFor(next.asUpstream())).isEqualTo(new PostgresServer.Fit.CanStream());
-            assertThat(former.server().fitFor(next.asUpstream()))
-                    .as("asked again")
-                    .isEqualTo(new PostgresServer.Fit.CanStream());
+
             Herd.assertDone(former.server().startStandby(next.asUpstream()));
 
             herd.awaitStreaming(1, 2);

@@ -20,8 +20,8 @@ import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
-import io.matriarch.protocol.internal.backup.RestoreQuery;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.job.RestoreQuery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +46,9 @@ public final class ShardedClusters implements ClusterGateway {
     private static final Duration DRIFT_PATIENCE = Duration.ofSeconds(5);
 
     private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(50);
+
+    /** With the two rounds of reading before it, the check of a restore is within the timeout of a request. */
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(30);
 
     private final ClusterSharding sharding;
     private final EntityRequests requests;
@@ -143,7 +146,7 @@ public final class ShardedClusters implements ClusterGateway {
         return entity(instance.cluster())
                 .<Catalog>ask(
                         replyTo -> new ClusterActor.ReadCatalog(instance, archivesFirst, replyTo, query),
-                        CATALOG_TIMEOUT)
+                        query.filter(RestoreQuery::checks).isPresent() ? CHECK_TIMEOUT : CATALOG_TIMEOUT)
                 .exceptionally(_ -> Catalog.unknown("the request timed out"));
     }
 

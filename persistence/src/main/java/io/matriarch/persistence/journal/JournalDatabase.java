@@ -108,6 +108,8 @@ public final class JournalDatabase implements AutoCloseable {
             MVStoreTool.compact(DurableFilePath.SCHEME + ":" + file, false);
             directory.force(true);
         } catch (IOException | MVStoreException | DbException failed) {
+            // On a full disk H2 leaves its unfinished copy.
+            var _ = Path.of(file + ".tempFile").toFile().delete();
             throw new JournalException("cannot compact %s: %s".formatted(file, failed.getMessage()), failed);
         }
     }

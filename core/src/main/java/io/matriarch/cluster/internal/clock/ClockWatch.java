@@ -3,6 +3,7 @@ package io.matriarch.cluster.internal.clock;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.event.ClockCorrected;
 import io.matriarch.protocol.internal.catalog.CatalogState;
 import java.time.Duration;
@@ -50,6 +51,7 @@ public final class ClockWatch {
     /** The events of one outage are compared with each other, and a change of the catalog is identified by its time. */
     private static boolean isBusy(ClusterState state) {
         return !ClusterCondition.isCalm(state)
+                || state.leader().flatMap(Leadership::unfinished).isPresent()
                 || state.handover().isPresent()
                 || state.etcdMove().isPresent()
                 || CatalogState.of(state).awaitsPrimary();

@@ -16,7 +16,7 @@ import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
-import io.matriarch.protocol.internal.backup.RestoreQuery;
+import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestorePlan;
@@ -30,15 +30,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Collects what a {@link RestorePlanner} needs: the journal's timelines, and the repositories as the agents read them now. */
 public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, InstantSource clock) {
-
-    /** With the two rounds of reading before it, this is within the timeout of a request. */
-    private static final long CHECK_SECONDS = 30;
 
     public CompletionStage<DecisionContext> context(ClusterName cluster) {
         return gateway.view(cluster)
@@ -103,21 +99,17 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
      */
     public CompletionStage<InstanceId> firstAble(List<InstanceId> hosts, RestoreQuery check) {
         var answers = new ConcurrentHashMap<InstanceId, Catalog>();
-        Function<InstanceId, Catalog> of = id -> answers.getOrDefault(id, Catalog.unknown("timed out"));
-        return read(hosts, false, Optional.of(check), answers)
-                .thenApply(_ -> true)
-                .toCompletableFuture()
-                .completeOnTimeout(false, CHECK_SECONDS, TimeUnit.SECONDS)
-                .thenApply(_ -> {
-                    var obstacles = hosts.stream()
-                            .flatMap(id -> of.apply(id).obstacle().map(why -> id + ": " + why).stream())
-                            .collect(Collectors.joining("; "));
-                    return hosts.stream()
-                            .filter(id -> of.apply(id).obstacle().isEmpty()
-                                    && !obstacles.contains(RestorePlan.LATER_TABLESPACE))
-                            .findFirst()
-                            .orElseThrow(() -> new Rejection(Fault.NOT_RESTORABLE, obstacles));
-                });
+        Function<InstanceId, Catalog> of = id -> Objects.requireNonNull(answers.get(id));
+        return read(hosts, false, Optional.of(check), answers).thenApply(_ -> {
+            var obstacles = hosts.stream()
+                    .flatMap(id -> of.apply(id).obstacle().map(why -> id + ": " + why).stream())
+                    .collect(Collectors.joining("; "));
+            return hosts.stream()
+                    .filter(id ->
+                            of.apply(id).obstacle().isEmpty() && !obstacles.contains(RestorePlan.LATER_TABLESPACE))
+                    .findFirst()
+                    .orElseThrow(() -> new Rejection(Fault.NOT_RESTORABLE, obstacles));
+        });
     }
 
     /** @throws Rejection if no backup leads there */

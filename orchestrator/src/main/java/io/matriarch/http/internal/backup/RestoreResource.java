@@ -21,7 +21,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.backup.RestoreQuery;
+import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestorePlan;

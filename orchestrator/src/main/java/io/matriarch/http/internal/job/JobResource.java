@@ -24,7 +24,7 @@ import io.matriarch.http.wire.internal.RequestLimits;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.backup.RestoreQuery;
+import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;

@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param problem why the host has not answered
  * @param installed those major versions of the backups whose programs the host has
- * @param obstacle the answer to a {@link RestoreQuery} that checks: why that restore would fail on this host
+ * @param obstacle the answer to a {@code RestoreQuery} that checks: why that restore would fail on this host
  */
 public record Catalog(
         List<Repository> repositories,

@@ -3,6 +3,7 @@ package io.matriarch.protocol.internal.backup;
 import io.matriarch.protocol.Require;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,7 +42,7 @@ public final class LoggedZones {
                     "+13 NZDT")
             .map(line -> List.of(line.split(" ")))
             .flatMap(words -> words.stream().skip(1).map(name -> Map.entry(name, words.getFirst())))
-            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, _) -> first, TreeMap::new));
 
     private LoggedZones() {}
 

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
 public final class RecordedTimes {
 
     /** Dates that a user has chosen, times of other hosts, and times that serve as identifiers. */
-    private static final Set<String> FIXED = Set.of(
+    private static final List<String> FIXED = List.of(
             "ClusterSettings",
             "Restoration",
             "Schedule",

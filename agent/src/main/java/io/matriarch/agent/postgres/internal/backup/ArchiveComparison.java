@@ -111,7 +111,6 @@ final class ArchiveComparison {
         if (caughtUp.equals(Optional.of(archiver.timeline()))) {
             return;
         }
-        caughtUp = Optional.of(archiver.timeline());
         try {
             var current = repository
                     .info()
@@ -119,6 +118,7 @@ final class ArchiveComparison {
                     .filter(archive -> archive.system().equals(system));
             if (current.isPresent()) {
                 offerRecent(current.get(), new HistoryFiles(data, files).read(archiver.timeline()), archiver);
+                caughtUp = Optional.of(archiver.timeline());
             }
         } catch (IOException e) {
             LOG.info("cannot compare the recent WAL with {}: {}", repository.name(), e.getMessage());

@@ -87,6 +87,7 @@ public final class DiskGuard implements AutoCloseable {
     private Deadline nextWarning;
     private Deadline allReconnecting;
     private Optional<CompletableFuture<Optional<WalRetention>>> listing = Optional.empty();
+    private List<String> lastActive = List.of();
     private boolean mustReload;
     /** Whether the server has not answered since it was started or promoted on a filling disk. */
     private boolean restarted;
@@ -236,10 +237,13 @@ public final class DiskGuard implements AutoCloseable {
             restarted = false;
             allReconnecting = waiting.deadline(RECONNECT);
         }
-        reconnecting.values().removeIf(Deadline::hasPassed);
-        wal.slots().stream()
+        // Slow answers can be further apart than that, and a single one must not cost a slot.
+        reconnecting.entrySet().removeIf(slot -> slot.getValue().hasPassed() && !lastActive.contains(slot.getKey()));
+        lastActive = wal.slots().stream()
                 .filter(WalRetention.Slot::active)
-                .forEach(slot -> reconnecting.put(slot.name(), waiting.deadline(RECONNECT)));
+                .map(WalRetention.Slot::name)
+                .toList();
+        lastActive.forEach(slot -> reconnecting.put(slot, waiting.deadline(RECONNECT)));
         var slots = wal.slots().stream()
                 .map(slot -> new WalRetention.Slot(
                         slot.name(),

@@ -29,6 +29,7 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -52,6 +53,9 @@ public final class Comparison {
     private final WalArchive archive;
     private final HistoryFiles histories;
     private final Ticker ticker;
+
+    /** The leader and its past, if the last comparison of the stopped server has found a {@link TornRecord}. */
+    private volatile Optional<Map.Entry<Upstream, Fitness.Past>> tornBefore = Optional.empty();
 
     /** @param look what the server here says of itself, while it runs */
     public Comparison(
@@ -129,6 +133,20 @@ public final class Comparison {
         }
     }
 
+    /** Part of a start, because a comparison can run beside other work. The WAL is read again for the same reason. */
+    public void passOverTornRecord(Upstream leader) throws IOException {
+        var theirs = tornBefore.filter(found -> found.getKey().equals(leader)).map(Map.Entry::getValue);
+        tornBefore = Optional.empty();
+        if (theirs.isPresent() && wal.isStopped()) {
+            var survey = wal.survey();
+            var ours = new Fitness.Past(survey.control().system(), wal.history(), survey.end());
+            if (survey.damage().isEmpty() && Fitness.of(ours, theirs.get()) instanceof Fit.CanStream) {
+                new TornRecord(histories, wal)
+                        .passOver(survey, ours.history().current(), theirs.get().history());
+            }
+        }
+    }
+
     /** Streaming would rewrite that page, and recovery would go on after the records that it has dropped. */
     private boolean hasSkippedRecords(Lsn replayed, Lsn end) throws IOException {
         return !replayed.isAtLeast(end)
@@ -150,9 +168,9 @@ public final class Comparison {
         }
         var fit = unlessForked(Fitness.of(ours, theirs), ours, theirs, history);
         if (survey.damage().isEmpty()) {
-            if (fit instanceof Fit.CanStream) {
-                new TornRecord(histories, wal).passOver(survey, ours.history().current(), theirs.history());
-            }
+            tornBefore = Optional.of(Map.entry(leader, theirs))
+                    .filter(_ -> fit instanceof Fit.CanStream
+                            && !survey.run().end().isAtLeast(survey.run().split()));
             return fit instanceof Fit.CanStream
                     ? ifWalIsKept(wal.gap().orElse(ours.end()), leader, theirs, history)
                     : fit;

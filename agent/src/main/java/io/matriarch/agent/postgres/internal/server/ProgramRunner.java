@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -115,11 +117,16 @@ public final class ProgramRunner {
                 });
         if (ran instanceof Ran.Exited exited) {
             try {
-                read.orTimeout(LAST_OUTPUT.toSeconds(), TimeUnit.SECONDS).join();
-            } catch (CompletionException e) {
+                read.get(LAST_OUTPUT.toSeconds(), TimeUnit.SECONDS);
+            } catch (InterruptedException cancelled) {
+                Thread.currentThread().interrupt();
+                return new Ran.TimedOut(words.getFirst());
+            } catch (ExecutionException | TimeoutException e) {
                 if (exited.succeeded()) {
                     throw new IOException(
-                            "cannot read the output of %s: %s".formatted(words.getFirst(), e.getCause()), e);
+                            "cannot read the output of %s: %s"
+                                    .formatted(words.getFirst(), Objects.requireNonNullElse(e.getCause(), e)),
+                            e);
                 }
             }
         }

@@ -1,7 +1,6 @@
-package io.matriarch.protocol.internal.backup;
+package io.matriarch.protocol.internal.job;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.Restoration;
 import java.util.Optional;
 
