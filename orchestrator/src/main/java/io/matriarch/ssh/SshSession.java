@@ -225,8 +225,9 @@ final class SshSession implements AutoCloseable {
             try (var session = client.startSession();
                     var running = session.exec(command)) {
                 try (var stdin = running.getOutputStream()) {
-                    stdin.write(input);
+                    // A command that reads nothing may have ended, and sshj then refuses even an empty write.
                     if (input.length > 0) {
+                        stdin.write(input);
                         stdin.flush(); // See upload.
                     }
                 }
