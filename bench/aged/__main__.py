@@ -37,8 +37,8 @@ def options() -> argparse.Namespace:
 
 
 def measure(cluster: Cluster, runs: int) -> Iterator[tuple[str, float]]:
-    cluster.call([str(HOME / "scripts" / "debian-13-program"), "/usr/bin/pgbackrest", str(STORES)])
     cluster.build()
+    cluster.call([str(HOME / "scripts" / "debian-13-program"), "/usr/bin/pgbackrest", str(STORES)])
     agents = checks.agents(cluster)
     yield "new: failover, s", checks.outage_s(cluster, "postmaster", runs)
     yield "new: agent, MiB", checks.memory_mb(cluster)
