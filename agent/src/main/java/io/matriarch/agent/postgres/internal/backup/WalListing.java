@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.backup;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.postgres.TimelineHistory;
@@ -34,7 +35,10 @@ final class WalListing {
     /** So many new subdirectories are listed with all others, in one call. */
     private static final int MANY = 64;
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Each file is a field name, and Jackson would keep those in a table. */
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build());
 
     private final BackrestRepository repository;
     private final String directory;
