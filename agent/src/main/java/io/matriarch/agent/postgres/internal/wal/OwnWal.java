@@ -73,7 +73,7 @@ public final class OwnWal {
     /** Remembers a position, so that the end is found from there. */
     public void saw(PostgresReport report) {
         if (settled.known().isPresent() && !isStopped()) {
-            // Somebody else has started it.
+            // PostgreSQL was started without the agent.
             settled.grow();
         }
         report.position().ifPresent(this::saw);
