@@ -142,6 +142,9 @@ public final class DataReplacement {
      */
     public SortedMap<Path, Path> holdings(Path fresh, Map<String, Path> locations, int major) throws IOException {
         new DataLayout(data, files).prepare(fresh);
+        if (Files.exists(data.resolveSibling(data.getFileName() + Tablespaces.REWINDING))) {
+            tablespaces.attach(data);
+        }
         var holdings = new TreeMap<Path, Path>();
         for (var own : onThisHost(data, locations).entrySet()) {
             tablespaces.requireUsable(own.getValue(), major, all());

@@ -22,6 +22,9 @@ public final class Tablespaces {
     /** pg_rewind copies all else in a location to the standbys. Earlier versions used no prefix. */
     private static final String NOT_COPIED = "pgsql_tmp";
 
+    /** After the name of a data directory, the marker of a rewind that has not ended. Its tablespaces may still be isolated. */
+    public static final String REWINDING = ".rewinding";
+
     private final ServerFiles files;
 
     public Tablespaces(ServerFiles files) {
@@ -77,6 +80,28 @@ public final class Tablespaces {
                 move(link.getValue(), holding, other);
                 files.link(link.getKey(), holding);
             }
+        }
+    }
+
+    /**
+     * pg_rewind deletes all in a location that its source lacks. So where other data directories have holding directories there, the one in
+     * use moves into its own, until {@link #attach}. The link comes first, so that {@code attach} also repairs a crash.
+     */
+    public void isolate(Path data) throws IOException {
+        for (var link : links(data).entrySet()) {
+            var location = link.getValue();
+            if (location.isAbsolute() && Files.isDirectory(location) && hasHoldings(location)) {
+                var holding = location.resolve(NOT_COPIED + HOLDING + data.getFileName());
+                files.directory(holding);
+                files.link(link.getKey(), holding);
+                move(location, holding, data);
+            }
+        }
+    }
+
+    private static boolean hasHoldings(Path location) throws IOException {
+        try (var found = Files.newDirectoryStream(location, "*" + HOLDING + "*")) {
+            return found.iterator().hasNext();
         }
     }
 

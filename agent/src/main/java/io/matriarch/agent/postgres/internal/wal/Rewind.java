@@ -6,6 +6,7 @@ import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.Durations;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.Tablespaces;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ public final class Rewind {
         this.commands = commands;
         this.files = files;
         this.data = data;
-        this.marker = data.resolveSibling(data.getFileName() + ".rewinding");
+        this.marker = data.resolveSibling(data.getFileName() + Tablespaces.REWINDING);
     }
 
     public boolean wasInterrupted() {
@@ -67,7 +68,11 @@ public final class Rewind {
             if (restores) {
                 words.add("--restore-target-wal");
             }
-            return switch (commands.runWhileActive(words, LONGEST_IDLE, _ -> {})) {
+            var tablespaces = new Tablespaces(files);
+            tablespaces.isolate(data);
+            var ran = commands.runWhileActive(words, LONGEST_IDLE, _ -> {});
+            tablespaces.attach(data);
+            return switch (ran) {
                 case Commands.Ran.Exited exited -> ended(exited);
                 case Commands.Ran.TimedOut(var program) ->
                     new Outcome.TimedOut(program + " made no progress for " + Durations.text(LONGEST_IDLE));
