@@ -12,6 +12,7 @@ import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -87,5 +88,24 @@ class OldRepositorySystemIT {
                 .isInstanceOfSatisfying(
                         Commands.Ran.Exited.class,
                         exited -> assertThat(exited.code()).as("%s", exited).isZero());
+    }
+
+    @Test
+    void aGapIsReportedWhileOnlyAPartOfItIsArchivedAgain() throws IOException {
+        Herd.assertDone(cluster.backUp(BackupType.FULL));
+        cluster.look();
+        var kept = cluster.archiveSegment();
+        var gone = cluster.archiveSegment();
+        cluster.archiveSegment();
+        Files.delete(cluster.stored(kept + "-"));
+        Files.delete(cluster.stored(gone + "-"));
+        Files.delete(primary.home().data().resolve("pg_wal").resolve(gone));
+
+        cluster.look();
+
+        Eventually.asserting(
+                Herd.LIMIT,
+                () -> assertThat(cluster.report.archive().map(ArchiveHealth::gaps))
+                        .contains(List.of(new ArchiveHealth.Gap("repo1", kept, true))));
     }
 }

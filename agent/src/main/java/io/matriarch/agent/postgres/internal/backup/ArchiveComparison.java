@@ -244,7 +244,11 @@ final class ArchiveComparison {
                 .reversed();
     }
 
-    /** A standby marks what it receives as archived, so this is also how a new primary archives what the old one had not. */
+    /**
+     * A standby marks what it receives as archived, so this is also how a new primary archives what the old one had not.
+     *
+     * @return whether that closes the gap
+     */
     private boolean offerAgain(WalPath path, long first, long limit) throws IOException {
         if (first >= limit || offered.equals(path.nameOf(first))) {
             offered = first >= limit && !offered.equals(path.nameOf(first)) ? "" : offered;
@@ -258,10 +262,10 @@ final class ArchiveComparison {
                 .toList();
         for (var name : missing) {
             if (!UnarchivedWal.offerAgain(data, name)) {
-                return !name.equals(offered);
+                return false;
             }
         }
         LOG.info("archiving {} WAL files again that {} lacks, from {}", missing.size(), repository.name(), offered);
-        return true;
+        return missing.size() < MOST_OFFERED;
     }
 }
