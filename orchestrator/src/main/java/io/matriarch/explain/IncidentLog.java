@@ -32,6 +32,9 @@ import java.util.TreeMap;
 /** The incidents of one cluster, folded from its events. It can be fed more events later. Not thread-safe. */
 public final class IncidentLog {
 
+    /** Older ones are forgotten, and {@link #sla} begins after them. */
+    private static final int MOST_INCIDENTS = 5_000;
+
     private final List<IncidentEvents> incidents = new ArrayList<>();
     private final SortedMap<InstanceId, IncidentEvents> keeping = new TreeMap<>();
     private final OperationRequests requests = new OperationRequests();
@@ -84,6 +87,10 @@ public final class IncidentLog {
         if (open().isEmpty() && before.leader().isPresent()) {
             IncidentEvents.Kind.begunBy(event, before)
                     .ifPresent(kind -> incidents.add(new IncidentEvents(kind, before)));
+        }
+        if (incidents.size() > MOST_INCIDENTS) {
+            var forgotten = incidents.removeFirst().endOr(event.at());
+            managedSince = managedSince.map(since -> Collections.max(List.of(since, forgotten)));
         }
         SiteIncident.begunBy(event, before).ifPresent(kind -> open().ifPresent(incident -> incident.turnsInto(kind)));
         open().ifPresent(incident -> incident.add(step, state));

@@ -143,4 +143,14 @@ final class HostChecksTest {
         assertThat(problems(ready(sftp, "version|pgbackrest|pgBackRest 2.55.1")))
                 .isEmpty();
     }
+
+    @Test
+    void warnsOfAPostgresqlAboveTheNewestTestedOne() {
+        assertThat(problems(ready(HOST, "postgresql|18|/usr/lib/postgresql/18/bin")))
+                .isEmpty();
+        assertThat(problems(ready(HOST, "postgresql|19|/usr/lib/postgresql/19/bin")))
+                .singleElement()
+                .asString()
+                .startsWith("WARNING postgresql: PostgreSQL 19 is newer than 18");
+    }
 }

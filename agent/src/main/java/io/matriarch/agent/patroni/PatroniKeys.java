@@ -36,6 +36,9 @@ public final class PatroniKeys {
     /** Timeline, position, reason, time, leader. */
     private static final int WHOLE_LINE = 5;
 
+    /** In the history key, which has to fit into one request to etcd. */
+    private static final int MOST_TIMELINES = 5_000;
+
     private PatroniKeys() {}
 
     /** {@code members/<instance>}. */
@@ -253,7 +256,8 @@ public final class PatroniKeys {
      */
     public static JsonNode history(String historyFile) {
         var lines = JSON.arrayNode();
-        for (var text : historyFile.lines().toList()) {
+        var all = historyFile.lines().filter(text -> !text.isBlank()).toList();
+        for (var text : all.subList(Math.max(0, all.size() - MOST_TIMELINES), all.size())) {
             var parts = text.strip().split("\\s+", 3);
             if (parts.length < 2
                     || !parts[0].matches("[0-9]{1,9}")

@@ -64,6 +64,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -305,7 +306,8 @@ public final class ApplyResource {
                         unheeded,
                         drifts,
                         owners(inventory, current.values()),
-                        withoutEtcd(inventory),
+                        Stream.concat(withoutEtcd(inventory).stream(), untestedVersions(inventory, parameters))
+                                .toList(),
                         etcdPlan,
                         new TreeMap<>());
             }
@@ -462,6 +464,24 @@ public final class ApplyResource {
 
     private record Told(ClusterName cluster, CommandAnswer answer) {}
 
+    private static Stream<ApplyBody.Notice> untestedVersions(
+            Inventory inventory, Map<InstanceId, ParameterReport> reported) {
+        var installed = new TreeMap<ClusterName, Integer>();
+        reported.forEach((id, report) ->
+                report.installed().ifPresent(version -> installed.put(id.cluster(), version.number() / 10_000)));
+        return inventory.clusters().entrySet().stream()
+                .flatMap(cluster -> cluster
+                        .getValue()
+                        .spec()
+                        .settings()
+                        .majorVersion()
+                        .or(() -> Optional.ofNullable(installed.get(cluster.getKey())))
+                        .flatMap(TestedVersions::warningOfPostgres)
+                        .map(what -> new ApplyBody.Notice(
+                                "adjusted", cluster.getKey() + ".pg_version", 0, cluster.getKey() + ": " + what))
+                        .stream());
+    }
+
     /**
      * What is about to be done.
      *
@@ -470,7 +490,7 @@ public final class ApplyResource {
      * @param unheeded whose declared password is another than the cluster was built with
      * @param drifts what somebody has changed by hand
      * @param owners which cluster each node belongs to
-     * @param withoutEtcd that none is declared, if so
+     * @param warnings that no etcd is declared, or a PostgreSQL is newer than tested
      */
     private record Draft(
             Inventory inventory,
@@ -480,26 +500,17 @@ public final class ApplyResource {
             SortedMap<ClusterName, List<String>> unheeded,
             SortedMap<ClusterName, DriftReport> drifts,
             SortedMap<NodeAddress, ClusterName> owners,
-            Optional<ApplyBody.Notice> withoutEtcd,
+            List<ApplyBody.Notice> warnings,
             EtcdPlan etcd,
             SortedMap<ClusterName, RepositoryCheck.Verdict> repositories) {
 
         Draft with(SortedMap<ClusterName, RepositoryCheck.Verdict> verdicts) {
-            return new Draft(
-                    inventory, plan, planned, passwords, unheeded, drifts, owners, withoutEtcd, etcd, verdicts);
+            return new Draft(inventory, plan, planned, passwords, unheeded, drifts, owners, warnings, etcd, verdicts);
         }
 
         private List<ApplyBody.Notice> notices() {
-            var notices = new ArrayList<>(withoutEtcd.stream().toList());
+            var notices = new ArrayList<>(warnings);
             notices.addAll(etcd.notices());
-            inventory
-                    .clusters()
-                    .forEach((name, declared) -> declared.spec()
-                            .settings()
-                            .majorVersion()
-                            .flatMap(TestedVersions::warningOfPostgres)
-                            .ifPresent(what -> notices.add(
-                                    new ApplyBody.Notice("adjusted", name + ".pg_version", 0, name + ": " + what))));
             inventory.notices().forEach(notice -> notices.add(ApplyBody.Notice.of(notice)));
             repositories.forEach((cluster, verdict) -> verdict.notices()
                     .forEach(what -> notices.add(
