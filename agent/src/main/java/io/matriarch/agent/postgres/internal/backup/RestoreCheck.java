@@ -7,17 +7,21 @@ import io.matriarch.agent.postgres.internal.server.ControlBytes;
 import io.matriarch.agent.postgres.internal.server.DiskSpace;
 import io.matriarch.agent.postgres.internal.server.Inodes;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.Tablespaces;
 import io.matriarch.agent.postgres.internal.wal.ReplayedWal;
 import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.internal.disk.DiskLimits;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.recovery.internal.ScratchSpace;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -35,12 +39,6 @@ public record RestoreCheck(Home home, RestoreSources.Source source, RecoveryTarg
             if (replaysCreationOf(link)) {
                 throw new IOException(BackupRecovery.laterTablespace(source.plan()));
             }
-        }
-        // A restore first deletes what earlier ones have left, and asks again.
-        if (!isCopy
-                && !(ServerFiles.siblings(home.data(), RestoredData.BEING_MADE).isEmpty()
-                        && ServerFiles.siblings(home.data(), RestoredData.MADE).isEmpty())) {
-            return;
         }
         for (var need : needs(manifest).entrySet()) {
             var lack = DiskSpace.at(need.getKey())
@@ -89,7 +87,32 @@ public record RestoreCheck(Home home, RestoreSources.Source source, RecoveryTarg
                     part.getValue(),
                     BackupManifest.Amount::plus);
         }
+        for (var leftover : leftovers()) {
+            needs.computeIfPresent(volumeOf(leftover, volumes), (_, need) -> without(need, leftover));
+        }
         return needs;
+    }
+
+    /** What earlier restores have left. A restore deletes it first. */
+    private List<Path> leftovers() throws IOException {
+        var found = new ArrayList<Path>();
+        for (var infix : isCopy ? List.<String>of() : List.of(RestoredData.BEING_MADE, RestoredData.MADE)) {
+            for (var earlier : ServerFiles.siblings(home.data(), infix)) {
+                found.add(earlier);
+                found.addAll(Tablespaces.links(earlier).values());
+            }
+        }
+        return found;
+    }
+
+    private static BackupManifest.Amount without(BackupManifest.Amount need, Path leftover) {
+        try (var files = Files.walk(leftover.toRealPath())) {
+            var sizes = files.mapToLong(file -> file.toFile().length()).summaryStatistics();
+            return new BackupManifest.Amount(
+                    Math.max(0, need.bytes() - sizes.getSum()), Math.max(0, need.files() - sizes.getCount()));
+        } catch (IOException | UncheckedIOException beingDeleted) {
+            return need;
+        }
     }
 
     private Path dataPlace() {
