@@ -5,6 +5,7 @@ import re
 import shutil
 import time
 from contextlib import closing
+from datetime import datetime
 from pathlib import Path
 from statistics import median
 
@@ -53,6 +54,21 @@ def outage_s(cluster: Cluster, fault: str, runs: int) -> float:
             outages.append(outcome.outage_s or 0)
             settle(cluster)
     return median(outages)
+
+
+def promotion_s(cluster: Cluster, runs: int) -> float:
+    """PostgreSQL's own part of the last failovers: by its log, from the request until it accepts writes."""
+    spans = []
+    for log in cluster.hosts.directory.glob("nodes/*/logs/postgresql.log"):
+        began = ""
+        for line in log.read_text(errors="replace").splitlines():
+            if "received promote request" in line:
+                began = line[:23]
+            elif began and "ready to accept connections" in line:
+                spans.append((datetime.fromisoformat(began), datetime.fromisoformat(line[:23])))
+                began = ""
+    require(len(spans) >= runs, "the logs lack a promotion")
+    return median((end - start).total_seconds() for start, end in sorted(spans)[-runs:])
 
 
 def views(cluster: Cluster) -> None:

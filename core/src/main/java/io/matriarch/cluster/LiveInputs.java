@@ -1,7 +1,7 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
-import io.matriarch.cluster.internal.clock.HostAge;
+import io.matriarch.cluster.internal.common.HostAge;
 import io.matriarch.cluster.internal.site.SiteStatus;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;

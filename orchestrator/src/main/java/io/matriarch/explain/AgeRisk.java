@@ -1,6 +1,6 @@
 package io.matriarch.explain;
 
-import io.matriarch.cluster.internal.clock.HostAge;
+import io.matriarch.cluster.internal.common.HostAge;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.text.Amounts;
 import java.time.Duration;

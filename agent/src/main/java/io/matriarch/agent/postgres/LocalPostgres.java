@@ -167,7 +167,7 @@ public final class LocalPostgres implements PostgresServer {
         this.clock = clock;
         waiting = new Waiting(ticker, pause);
         files = new ServerFiles(account);
-        quarantineDue = waiting.deadline(Duration.ZERO);
+        quarantineDue = waiting.deadline(Quarantine.AGE_STEP);
         commands = new ProgramRunner(account, home.directory());
         working = new Sql(() -> superuser(), ticker);
         catalog = new CatalogWork(clock);
@@ -617,12 +617,10 @@ public final class LocalPostgres implements PostgresServer {
 
     private void expireQuarantine() {
         if (quarantineDue.hasPassed()) {
-            quarantineDue = waiting.deadline(Duration.ofHours(1));
-            var before = clock.instant()
-                    .minus(settings.cluster()
-                            .value(NamedSetting.QUARANTINE_RETENTION)
-                            .orElseThrow());
-            Thread.startVirtualThread(() -> new Quarantine(home.quarantine(), files).deleteBefore(before));
+            quarantineDue = waiting.deadline(Quarantine.AGE_STEP);
+            var retention =
+                    settings.cluster().value(NamedSetting.QUARANTINE_RETENTION).orElseThrow();
+            Thread.startVirtualThread(() -> new Quarantine(home.quarantine(), files).age(retention));
         }
     }
 
@@ -642,6 +640,12 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     private PostgresReport observeEnded(Duration patience) {
+        try {
+            // The next primary pushes the same files, perhaps to the same path.
+            new AsyncArchiver(home).kill();
+        } catch (IOException e) {
+            LOG.debug("cannot end the asynchronous archive-push: {}", e.toString());
+        }
         var left = processes.all();
         if (!left.isEmpty()) {
             return Observation.leftovers(left);

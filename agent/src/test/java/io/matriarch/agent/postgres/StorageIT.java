@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -130,9 +129,9 @@ class StorageIT {
                     .containsExactly(one.home().data().resolve("pg_wal").toRealPath());
 
             var quarantine = new Quarantine(one.home().quarantine(), files);
-            quarantine.deleteBefore(Instant.EPOCH);
+            quarantine.age(Quarantine.AGE_STEP);
             assertThat(entries(one.home().quarantine())).hasSize(1);
-            quarantine.deleteBefore(Instant.parse("9999-01-01T00:00:00Z"));
+            quarantine.age(Quarantine.AGE_STEP);
             assertThat(one.home().quarantine()).isEmptyDirectory();
         }
         assertThat(root.resolve("wal1")).isEmptyDirectory();
@@ -236,6 +235,9 @@ class StorageIT {
             one.execute("INSERT INTO t VALUES (4)", "CREATE TABLE diverged TABLESPACE space AS SELECT 1");
             var diverged = one.home().data().resolve(one.query("SELECT pg_relation_filepath('diverged')"));
             assertThat(diverged).exists();
+            var replaced = new Tablespaces(files).holding(first, Path.of("data.before-restore-1"));
+            files.directory(replaced);
+            files.write(replaced.resolve("relation"), "rows");
             Herd.assertDone(one.server().kill());
 
             Herd.assertDone(one.server().rewindTo(two.asUpstream()));
@@ -243,6 +245,8 @@ class StorageIT {
             herd.awaitStreaming(1, 2);
             assertThat(one.query("SELECT sum(i) FROM t")).isEqualTo("3");
             assertThat(diverged).doesNotExist();
+            assertThat(replaced.resolve("relation")).hasContent("rows");
+            assertThat(Tablespaces.links(one.home().data()).values()).containsExactly(first);
             assertThat(Tablespaces.links(one.home().data()).values()).containsExactly(first);
 
             Herd.assertDone(one.server().stop(Herd.LIMIT));

@@ -1,6 +1,7 @@
 package io.matriarch.cluster.internal.backup;
 
 import io.matriarch.calendar.Crontab;
+import io.matriarch.cluster.internal.common.HostAge;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.AgentReport;
@@ -44,18 +45,21 @@ final class BackupTimes {
                 .word()
                 .flatMap(AgentReport::archive)
                 .filter(_ -> !hasDamagedBackups(seen.node(leader.instance())));
-        return due(declared.get(), leader.since(), archive, last, ordered, now);
+        var onHost = HostAge.onHost(seen.node(leader.instance()), leader.since());
+        return due(declared.get(), leader.since(), onHost, archive, last, ordered, now);
     }
 
     /** The most complete that is due, of a leader that leads since {@code ledSince}. */
     static Optional<BackupType> due(
             BackupSpec declared,
             Instant ledSince,
+            Instant ledSinceOnHost,
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<ArchiveReport> archive,
             Instant last,
             Instant ordered,
             Instant now) {
-        var needed = archive.filter(seen -> seen.trouble().isEmpty()).flatMap(seen -> needed(declared, ledSince, seen));
+        var needed = archive.filter(seen -> seen.trouble().isEmpty())
+                .flatMap(seen -> needed(declared, ledSinceOnHost, seen));
         var wasTried = !ordered.isBefore(ledSince) && now.isBefore(ordered.plus(AGAIN));
         if (needed.isPresent() && !wasTried && !now.isBefore(ledSince.plus(SETTLED))) {
             return needed;

@@ -50,7 +50,8 @@ public final class MembershipProgress {
                             fromArchive ? "in archive recovery" : "streaming from the leader",
                             node.postgres()
                                     .flatMap(PostgresReport::quarantined)
-                                    .filter(wal -> isOfThisAbsence(wal, instance, timings)),
+                                    .filter(wal ->
+                                            isOfThisAbsence(wal, HostAge.onHost(node, instance.since()), timings)),
                             lastRebuiltIn(node.storage()),
                             now));
         }
@@ -112,7 +113,7 @@ public final class MembershipProgress {
     }
 
     /** An agent goes on reporting its last quarantine for a day. A rewind can begin shortly before its member is recorded as lost. */
-    private static boolean isOfThisAbsence(QuarantinedWal wal, InstanceState instance, Timings timings) {
-        return wal.keptAt().isAfter(instance.since().minus(timings.lease().ttl().multipliedBy(2)));
+    private static boolean isOfThisAbsence(QuarantinedWal wal, Instant since, Timings timings) {
+        return wal.keptAt().isAfter(since.minus(timings.lease().ttl().multipliedBy(2)));
     }
 }

@@ -91,7 +91,11 @@ public record JobOperation(DecisionContext context, IntegrityState.RunningJob ru
         var since = running.job().startedAt();
         if (running.open().isPresent()) {
             return new Progress(
-                    "open", since, "the end of its TTL", running.open().get().expiresAt(), "it is dropped");
+                    context.seen().node(host()).isAttached() ? "open" : "unreachable",
+                    since,
+                    "the end of its TTL",
+                    running.open().get().expiresAt(),
+                    "it is dropped");
         }
         if (!context.seen().node(host()).isAttached()) {
             return new Progress("unreachable", since, "the agent of " + host(), agentDeadline(), "it fails");

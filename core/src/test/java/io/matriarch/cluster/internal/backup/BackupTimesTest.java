@@ -53,6 +53,7 @@ class BackupTimesTest {
         assertThat(BackupTimes.due(
                         BackupSpec.LOCAL.withFirst(Optional.of(false)),
                         LONG_AGO,
+                        LONG_AGO,
                         Optional.of(EMPTY),
                         soon,
                         never,
@@ -65,24 +66,26 @@ class BackupTimesTest {
     void whoLeadsAgainIsBackedUpUnlessAllShareOneRepository() {
         var ledSince = LONG_AGO.plus(Duration.ofDays(1));
         var soon = ledSince.plusSeconds(30);
-        assertThat(BackupTimes.due(BackupSpec.LOCAL, ledSince, Optional.of(archive()), soon, LONG_AGO, soon))
+        assertThat(BackupTimes.due(BackupSpec.LOCAL, ledSince, ledSince, Optional.of(archive()), soon, LONG_AGO, soon))
                 .contains(BackupType.INCR);
         var bucket = new S3Spec("s3", Optional.empty(), "eu", "pgsql", true, "me", 1, Optional.empty(), true);
-        assertThat(BackupTimes.due(BackupSpec.LOCAL.in(bucket), ledSince, Optional.of(archive()), soon, LONG_AGO, soon))
+        assertThat(BackupTimes.due(
+                        BackupSpec.LOCAL.in(bucket), ledSince, ledSince, Optional.of(archive()), soon, LONG_AGO, soon))
                 .isEmpty();
         var gap = new ArchiveReport(
                 archive().backups(), Optional.empty(), Optional.empty(), Optional.of("000000020000000000000009"));
-        assertThat(BackupTimes.due(BackupSpec.LOCAL.in(bucket), ledSince, Optional.of(gap), soon, LONG_AGO, soon))
+        assertThat(BackupTimes.due(
+                        BackupSpec.LOCAL.in(bucket), ledSince, ledSince, Optional.of(gap), soon, LONG_AGO, soon))
                 .as("WAL is missing in it")
                 .contains(BackupType.INCR);
     }
 
     private static Optional<BackupType> first(ArchiveReport archive, Instant ordered, Instant now) {
-        return BackupTimes.due(BackupSpec.LOCAL, LONG_AGO, Optional.of(archive), now, ordered, now);
+        return BackupTimes.due(BackupSpec.LOCAL, LONG_AGO, LONG_AGO, Optional.of(archive), now, ordered, now);
     }
 
     private static Optional<BackupType> due(BackupSpec declared, ArchiveReport archive, Instant last, Instant now) {
-        return BackupTimes.due(declared, LONG_AGO, Optional.of(archive), last, last, now);
+        return BackupTimes.due(declared, LONG_AGO, LONG_AGO, Optional.of(archive), last, last, now);
     }
 
     private static ArchiveReport archive() {

@@ -22,19 +22,26 @@ public record PageDamage(Home home, ServerFiles files) {
         return text(mark());
     }
 
-    /** @param at when it was found; what was found before the last {@link #clear} does not count */
-    public void note(Instant at, String what) {
-        var cleared = text(cleared())
-                .filter(millis -> millis.matches("\\d{1,15}"))
-                .map(Long::parseLong)
-                .orElse(0L);
-        if (at.toEpochMilli() > cleared && !Files.exists(mark())) {
+    /** The first finding stays. */
+    public void note(String what) {
+        if (!Files.exists(mark())) {
             LOG.warn("the data directory has damaged pages: {}", what);
             try {
                 files.write(mark(), what.substring(0, Math.min(what.length(), LONGEST)) + "\n");
             } catch (IOException e) {
                 LOG.warn("cannot write {}: {}", mark(), e.toString());
             }
+        }
+    }
+
+    /** @param at when PostgreSQL or pgBackRest has found it; what was found before the last {@link #clear} does not count */
+    public void note(Instant at, String what) {
+        long cleared = text(cleared())
+                .filter(millis -> millis.matches("\\d{1,15}"))
+                .map(Long::parseLong)
+                .orElse(0L);
+        if (at.toEpochMilli() > cleared) {
+            note(what);
         }
     }
 

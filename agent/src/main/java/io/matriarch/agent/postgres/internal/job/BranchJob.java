@@ -40,7 +40,7 @@ record BranchJob(JobRun run) {
     /** The orchestrator ends a branch at its TTL; the agent only if there is none. */
     private static final Duration GRACE = Duration.ofMinutes(1);
 
-    /** The content of {@link JobDirectory#branchFile}. */
+    /** The content of {@link JobDirectory#branchFile}. Only an agent that starts again needs the wall clock, to know what is left of the TTL. */
     record Open(JobResult result, long expiresAtMillis) {}
 
     void perform(SideJob.Branch branch) throws IOException {
@@ -103,10 +103,14 @@ record BranchJob(JobRun run) {
     private void keep(CopyServer server, BranchAccess access, Open open) throws IOException {
         int port = open.result().port().orElseThrow();
         run.report("open", open.result());
+        var expiry = run.host()
+                .waiting()
+                .deadline(Duration.ofMillis(
+                        Math.max(0, open.expiresAtMillis() - run.host().clock().millis())));
         var rules = "";
         var mustStop = false;
         try (var control = server.connect(port, Sql.MAINTENANCE.value(), sessionOptions())) {
-            while (!Thread.currentThread().isInterrupted() && run.host().clock().millis() < open.expiresAtMillis()) {
+            while (!Thread.currentThread().isInterrupted() && !expiry.hasPassed()) {
                 BackupRecovery.requireReserve(
                         run.directory().root(), run.directory().reserveBytes());
                 var pause = POLL;

@@ -55,9 +55,7 @@ record CheckJob(JobRun run) {
                     },
                     () -> lowerPriority(sql, lowered));
         } finally {
-            run.findings().stream()
-                    .findFirst()
-                    .ifPresent(finding -> host.damage().note(host.clock().instant(), finding));
+            run.findings().stream().findFirst().ifPresent(host.damage()::note);
         }
         if (run.findings().isEmpty()
                 && (canReadPages

@@ -6,9 +6,11 @@ import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -30,6 +32,8 @@ public final class Quarantine {
 
     /** At the beginning of the name of a WAL file. */
     public static final int TIMELINE_DIGITS = 8;
+
+    public static final Duration AGE_STEP = Duration.ofHours(1);
 
     private final Path directory;
     private final ServerFiles files;
@@ -73,19 +77,35 @@ public final class Quarantine {
         return directory.resolve(stamp(now) + "-tl" + timeline);
     }
 
-    /** Deletes what was put here before that time; anything with another name stays. */
-    public void deleteBefore(Instant time) {
+    /**
+     * To be called after each {@link #AGE_STEP}: counts it for all that was put here, and deletes what has outlived {@code retention}. The
+     * wall clock has no say, because it can jump by years.
+     */
+    public void age(Duration retention) {
         try (var entries = Files.newDirectoryStream(directory, "[0-9]*T[0-9]*Z-tl*")) {
             for (var kept : entries) {
-                if (kept.getFileName().toString().compareTo(stamp(time)) < 0) {
-                    LOG.info("deleting the quarantined WAL in {}: it is older than pg_quarantine_retention", kept);
-                    files.deleteTree(kept);
+                if (Files.isDirectory(kept)) {
+                    age(kept, retention);
                 }
             }
         } catch (NoSuchFileException nothingWasKept) {
             // There was no rewind yet.
         } catch (IOException e) {
             LOG.warn("cannot delete old quarantined WAL: {}", e.toString());
+        }
+    }
+
+    private void age(Path kept, Duration retention) throws IOException {
+        var file = kept.resolve("hours");
+        var text = Files.exists(file)
+                ? Files.readString(file, StandardCharsets.ISO_8859_1).strip()
+                : "";
+        var steps = text.matches("\\d{1,9}") ? Long.parseLong(text) + 1 : 0;
+        if (AGE_STEP.multipliedBy(steps).compareTo(retention) >= 0) {
+            LOG.info("deleting the quarantined WAL in {}: it is older than pg_quarantine_retention", kept);
+            files.deleteTree(kept);
+        } else {
+            files.write(file, steps + "\n");
         }
     }
 

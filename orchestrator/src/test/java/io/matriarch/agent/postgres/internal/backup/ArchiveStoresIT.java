@@ -185,7 +185,7 @@ final class ArchiveStoresIT {
     }
 
     @Test
-    void theAsynchronousProcessEndsBeforeTheDataDirectoryIsUsedAgain() throws Exception {
+    void theAsynchronousProcessEndsOnceTheServerIsSeenToHaveEnded() throws Exception {
         try (var cluster = BackedUpHerd.of(stores, "pgbackrest_repo: { local: { %s } }".formatted(stores.minio()))) {
             stores.signal("STOP");
             signalArchiver(cluster, "STOP");
@@ -202,7 +202,7 @@ final class ArchiveStoresIT {
             Herd.assertDone(cluster.primary().server().kill());
             assertThat(pushers(cluster)).isNotEmpty();
 
-            Herd.assertDone(cluster.primary().server().startAlone());
+            cluster.primary().server().observe(Herd.LOOK);
             Eventually.asserting(Herd.LOOK, () -> assertThat(pushers(cluster)).isEmpty());
         }
     }

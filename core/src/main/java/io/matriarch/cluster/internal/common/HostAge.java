@@ -1,4 +1,4 @@
-package io.matriarch.cluster.internal.clock;
+package io.matriarch.cluster.internal.common;
 
 import io.matriarch.failover.NodeView;
 import java.time.Duration;
@@ -26,5 +26,12 @@ public record HostAge(Duration clockAhead, long oldestId) {
     /** Whether both clocks agree once the orchestrator's has been set forward by that much. */
     public boolean agreesAfter(Duration correction) {
         return clockAhead.minus(correction).abs().compareTo(TOLERANCE) <= 0;
+    }
+
+    /** A time of the orchestrator's clock, as that host's clock would give it. */
+    public static Instant onHost(NodeView node, Instant time) {
+        return of(node).filter(host -> !host.agreesAfter(Duration.ZERO))
+                .map(host -> time.plus(host.clockAhead()))
+                .orElse(time);
     }
 }
