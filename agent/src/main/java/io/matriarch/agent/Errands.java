@@ -187,14 +187,21 @@ final class Errands {
             };
             if (own) {
                 finish(turn, failure);
-            } else if (work instanceof ServerWork.QuarantineWal && failure.isEmpty()) {
-                // That copy grows with the WAL, so the limit counts anew.
-                turn.errands = Stream.concat(
-                                Stream.of(new Errand(errand.operation(), errand.work(), errand.begun(), turn.now)),
-                                turn.errands.stream().skip(1))
-                        .toList();
+            } else if (failure.isEmpty()
+                    && (work instanceof ServerWork.QuarantineWal || work instanceof ServerWork.Stop)) {
+                advanced(turn);
             }
         });
+    }
+
+    /** A step of a reinit that grows with the data has ended, so the limit begins again. */
+    static void advanced(Turn turn) {
+        first(turn)
+                .filter(_ -> isReinitializing(turn))
+                .ifPresent(errand -> turn.errands = Stream.concat(
+                                Stream.of(new Errand(errand.operation(), errand.work(), errand.begun(), turn.now)),
+                                turn.errands.stream().skip(1))
+                        .toList());
     }
 
     private static void finish(Turn turn, Optional<String> failure) {

@@ -89,7 +89,10 @@ final class ServerTasks {
                 WalIntegrity.checked(turn, work, check);
                 ReplayGate.checked(turn, work, check);
             }
-            case WorkResult.Assessed(WalStorage.Discard.Known known) -> Rebuilding.assessed(turn, work, known);
+            case WorkResult.Assessed(WalStorage.Discard.Known known) -> {
+                Rebuilding.assessed(turn, work, known);
+                Errands.advanced(turn);
+            }
             case WorkResult.Assessed(WalStorage.Discard.Unpublished(var wal)) -> {
                 if (Rebuilding.waitsForUpstream(turn, work, wal)) {
                     conclude(

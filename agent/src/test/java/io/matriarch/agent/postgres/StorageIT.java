@@ -247,9 +247,11 @@ class StorageIT {
             assertThat(diverged).doesNotExist();
             assertThat(replaced.resolve("relation")).hasContent("rows");
             assertThat(Tablespaces.links(one.home().data()).values()).containsExactly(first);
-            assertThat(Tablespaces.links(one.home().data()).values()).containsExactly(first);
 
             Herd.assertDone(one.server().stop(Herd.LIMIT));
+            // As after a crash during a rewind.
+            files.write(Path.of(one.home().data() + Tablespaces.REWINDING), "");
+            new Tablespaces(files).isolate(one.home().data());
             herd.join(1, 2);
             assertThat(Tablespaces.links(one.home().data()).values())
                     .as("a clone keeps this host's location")

@@ -467,8 +467,8 @@ public final class ApplyResource {
     private static Stream<ApplyBody.Notice> untestedVersions(
             Inventory inventory, Map<InstanceId, ParameterReport> reported) {
         var installed = new TreeMap<ClusterName, Integer>();
-        reported.forEach((id, report) ->
-                report.installed().ifPresent(version -> installed.put(id.cluster(), version.number() / 10_000)));
+        reported.forEach((id, report) -> report.installed()
+                .ifPresent(version -> installed.merge(id.cluster(), version.number() / 10_000, Math::max)));
         return inventory.clusters().entrySet().stream()
                 .flatMap(cluster -> cluster
                         .getValue()

@@ -13,6 +13,7 @@ import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.recovery.internal.WalPath;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -247,7 +248,7 @@ final class ArchiveComparison {
     /**
      * A standby marks what it receives as archived, so this is also how a new primary archives what the old one had not.
      *
-     * @return whether that closes the gap
+     * @return whether pg_wal has all that is missing
      */
     private boolean offerAgain(WalPath path, long first, long limit) throws IOException {
         if (first >= limit || offered.equals(path.nameOf(first))) {
@@ -266,6 +267,8 @@ final class ArchiveComparison {
             }
         }
         LOG.info("archiving {} WAL files again that {} lacks, from {}", missing.size(), repository.name(), offered);
-        return missing.size() < MOST_OFFERED;
+        return LongStream.range(first, limit)
+                .allMatch(segment ->
+                        path.has(segment) || Files.exists(data.resolve("pg_wal").resolve(path.nameOf(segment))));
     }
 }

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * What makes a restore fail on this host and is known before it copies a file. A dry run and its command both ask this.
@@ -69,7 +70,7 @@ public record RestoreCheck(Home home, RestoreSources.Source source, RecoveryTarg
                                 && source.plan().reach().archivedAt().isAfter(created));
     }
 
-    /** With one directory for each file system. */
+    /** With one directory for each file system. An amount is negative where the restore frees more than it takes. */
     private Map<Path, BackupManifest.Amount> needs(BackupManifest manifest) throws IOException {
         var volumes = new HashMap<Object, Path>();
         var needs = new LinkedHashMap<Path, BackupManifest.Amount>();
@@ -99,6 +100,9 @@ public record RestoreCheck(Home home, RestoreSources.Source source, RecoveryTarg
         for (var infix : isCopy ? List.<String>of() : List.of(RestoredData.BEING_MADE, RestoredData.MADE)) {
             for (var earlier : ServerFiles.siblings(home.data(), infix)) {
                 found.add(earlier);
+                Optional.of(earlier.resolve("pg_wal"))
+                        .filter(Files::isSymbolicLink)
+                        .ifPresent(found::add);
                 found.addAll(Tablespaces.links(earlier).values());
             }
         }
@@ -108,8 +112,7 @@ public record RestoreCheck(Home home, RestoreSources.Source source, RecoveryTarg
     private static BackupManifest.Amount without(BackupManifest.Amount need, Path leftover) {
         try (var files = Files.walk(leftover.toRealPath())) {
             var sizes = files.mapToLong(file -> file.toFile().length()).summaryStatistics();
-            return new BackupManifest.Amount(
-                    Math.max(0, need.bytes() - sizes.getSum()), Math.max(0, need.files() - sizes.getCount()));
+            return new BackupManifest.Amount(need.bytes() - sizes.getSum(), need.files() - sizes.getCount());
         } catch (IOException | UncheckedIOException beingDeleted) {
             return need;
         }

@@ -143,7 +143,9 @@ public final class DataReplacement {
     public SortedMap<Path, Path> holdings(Path fresh, Map<String, Path> locations, int major) throws IOException {
         new DataLayout(data, files).prepare(fresh);
         if (Files.exists(data.resolveSibling(data.getFileName() + Tablespaces.REWINDING))) {
-            tablespaces.attach(data);
+            synchronized (Tablespaces.REWIND_LOCK) {
+                tablespaces.attach(data);
+            }
         }
         var holdings = new TreeMap<Path, Path>();
         for (var own : onThisHost(data, locations).entrySet()) {

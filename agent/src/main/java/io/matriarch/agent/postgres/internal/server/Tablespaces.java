@@ -25,6 +25,9 @@ public final class Tablespaces {
     /** After the name of a data directory, the marker of a rewind that has not ended. Its tablespaces may still be isolated. */
     public static final String REWINDING = ".rewinding";
 
+    /** Held during a rewind. A restore may begin beside it. */
+    public static final Object REWIND_LOCK = new Object();
+
     private final ServerFiles files;
 
     public Tablespaces(ServerFiles files) {

@@ -84,8 +84,10 @@ public final class Quarantine {
     public void age(Duration retention) {
         try (var entries = Files.newDirectoryStream(directory, "[0-9]*T[0-9]*Z-tl*")) {
             for (var kept : entries) {
-                if (Files.isDirectory(kept)) {
+                try {
                     age(kept, retention);
+                } catch (IOException e) {
+                    LOG.warn("cannot count the age of {}: {}", kept, e.toString());
                 }
             }
         } catch (NoSuchFileException nothingWasKept) {

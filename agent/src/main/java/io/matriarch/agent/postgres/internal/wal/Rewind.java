@@ -68,11 +68,7 @@ public final class Rewind {
             if (restores) {
                 words.add("--restore-target-wal");
             }
-            var tablespaces = new Tablespaces(files);
-            tablespaces.isolate(data);
-            var ran = commands.runWhileActive(words, LONGEST_IDLE, _ -> {});
-            tablespaces.attach(data);
-            return switch (ran) {
+            return switch (run(words)) {
                 case Commands.Ran.Exited exited -> ended(exited);
                 case Commands.Ran.TimedOut(var program) ->
                     new Outcome.TimedOut(program + " made no progress for " + Durations.text(LONGEST_IDLE));
@@ -83,6 +79,21 @@ public final class Rewind {
             };
         } catch (IOException e) {
             return new Outcome.Failed("pg_rewind: " + e.getMessage());
+        }
+    }
+
+    private Commands.Ran run(List<String> words) throws IOException {
+        var tablespaces = new Tablespaces(files);
+        synchronized (Tablespaces.REWIND_LOCK) {
+            try {
+                tablespaces.isolate(data);
+                return commands.runWhileActive(words, LONGEST_IDLE, _ -> {});
+            } catch (IOException e) {
+                return new Commands.Ran.NotStarted(
+                        "cannot prepare the tablespaces for pg_rewind: " + ServerFiles.describe(e));
+            } finally {
+                tablespaces.attach(data);
+            }
         }
     }
 
