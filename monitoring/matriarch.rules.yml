@@ -173,6 +173,15 @@ groups:
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
           runbook: "docs/runbook.md#pagesdamaged"
 
+      - alert: MemberDiffers
+        expr: max by (cls) (matriarch_risk_findings{about="hosts"}) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "A member of {{ $labels.cls }} sorts differently, or lacks the files of an extension"
+          description: "Run `matriarch risk {{ $labels.cls }}` for what differs."
+          runbook: "docs/runbook.md#memberdiffers"
+
       - alert: OrchestratorDown
         expr: up{job="matriarch"} == 0
         for: 1m

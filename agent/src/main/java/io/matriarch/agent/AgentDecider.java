@@ -2,6 +2,8 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.internal.host.MemberStatus;
 import java.util.Optional;
 
 /**
@@ -124,16 +126,22 @@ public final class AgentDecider {
             case Assignment.Lead goal ->
                 followed(goal)
                         .ifPresentOrElse(_ -> StandbyLeading.pursue(turn, goal), () -> Leading.pursue(turn, goal));
+            case Assignment.Follow _
+            when Member.statusIn(turn.config).equals(Optional.of(MemberStatus.STOPPED)) -> rest(turn);
             case Assignment.Follow goal -> Following.pursue(turn, goal.system(), goal.leaderReady(), upstreamOf(goal));
             case Assignment.Detach _ -> Detaching.pursue(turn);
             case Assignment.Rest _ -> {
                 turn.pledge.hold().ifPresent(_ -> turn.blockedBy("kept stopped by a major upgrade"));
-                if (turn.server.isUp()) {
-                    turn.serve(turn.stop());
-                } else {
-                    describe(turn);
-                }
+                rest(turn);
             }
+        }
+    }
+
+    private static void rest(Turn turn) {
+        if (turn.server.isUp()) {
+            turn.serve(turn.stop());
+        } else {
+            describe(turn);
         }
     }
 

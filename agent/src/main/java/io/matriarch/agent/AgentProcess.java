@@ -8,6 +8,7 @@ import io.matriarch.agent.postgres.SiteProbe;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.IntegrityWork;
 import io.matriarch.agent.postgres.internal.drain.DrainWorker;
+import io.matriarch.agent.postgres.internal.host.HostShutdown;
 import io.matriarch.agent.rest.RestPort;
 import io.matriarch.agent.rest.RestServer;
 import io.matriarch.agent.rest.Snapshot;
@@ -120,6 +121,8 @@ final class AgentProcess {
                         work, config, (channel, message) -> orchestrators.join().send(channel, message)));
         integrity.ifPresent(link -> link.start(inputs::add));
         var drains = drains(inputs::add);
+        var shutdown = HostShutdown.thread(
+                home(), request -> calls.ask(request, Optional.empty()), new Waiting(ticker, Pause.real()));
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 var fence = new FenceWatch(server, ticker, () -> inputs.add(new Input.Tick()));
                 var certificates = watchCertificates(snapshot::get);
@@ -184,8 +187,10 @@ final class AgentProcess {
             running.accept(loop::end);
             LOG.info("agent of {} is listening on {}", config.instance(), socket);
             rehearse();
+            shutdown.start();
             return loop.run();
         } finally {
+            shutdown.interrupt();
             decider.ifPresent(DeciderThread::close);
             backups.integrity().ifPresent(IntegrityWork::stop);
             files.withdraw(socket);

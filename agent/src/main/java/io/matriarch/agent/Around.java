@@ -10,6 +10,7 @@ import io.matriarch.agent.sidecar.SidecarKeeper;
 import io.matriarch.agent.sidecar.Situation;
 import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.Member;
 import java.util.function.Consumer;
 
 /** Everything around PostgreSQL on this node, which follows from what the agent knows. Never holds the agent up. */
@@ -44,7 +45,7 @@ record Around(
                     config,
                     state.leader(),
                     state.isBetweenLeaders() || clients.areHeld(),
-                    state.serverAwayAt(nowNanos),
+                    Member.statusIn(config).map(_ -> false).or(() -> state.serverAwayAt(nowNanos)),
                     state.isToRest(),
                     clients.target()));
         }

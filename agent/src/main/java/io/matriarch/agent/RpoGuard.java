@@ -9,6 +9,7 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.host.MemberStatus;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -120,6 +121,7 @@ final class RpoGuard {
         for (Member member : turn.config.members()) {
             if (member.mayLead()
                     && !member.patroni().nofailover()
+                    && !member.status().equals(Optional.of(MemberStatus.SORTS_DIFFERENTLY))
                     && !member.instance().equals(turn.config.instance())) {
                 standbys.add(member.instance());
                 member.patroni().replicatefrom().ifPresent(standbys::add);

@@ -34,6 +34,13 @@ public final class DoctorCommand implements Subcommand, Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private HostOptions shared;
 
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
+    @SuppressWarnings("UnusedVariable") // picocli looks at it
+    private boolean help;
+
     @Parameters(
             arity = "0..1",
             paramLabel = "INVENTORY",

@@ -17,6 +17,7 @@ import io.matriarch.cli.internal.failover.ResumeCommand;
 import io.matriarch.cli.internal.failover.SwitchoverCommand;
 import io.matriarch.cli.internal.handover.AdoptCommand;
 import io.matriarch.cli.internal.handover.ReleaseCommand;
+import io.matriarch.cli.internal.host.HostCommand;
 import io.matriarch.cli.internal.inventory.ApplyCommand;
 import io.matriarch.cli.internal.inventory.RemoveCommand;
 import io.matriarch.cli.internal.job.BranchCommand;
@@ -149,6 +150,7 @@ public final class Main implements Runnable {
             new SwitchoverCommand(shell),
             new FailoverCommand(shell),
             SiteCommand.withSubcommands(shell),
+            HostCommand.withSubcommands(shell),
             new PauseCommand(shell),
             new ResumeCommand(shell),
             new RestartCommand(shell),

@@ -46,6 +46,13 @@ public final class PrepareCommand implements Subcommand, Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private HostOptions shared;
 
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
+    @SuppressWarnings("UnusedVariable") // picocli looks at it
+    private boolean help;
+
     @Parameters(paramLabel = "INVENTORY", arity = "0..1", description = "Inventory file (YAML).")
     private @Nullable Path inventory;
 

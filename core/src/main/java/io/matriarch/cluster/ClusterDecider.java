@@ -5,6 +5,7 @@ import io.matriarch.cluster.internal.backup.StanzaTakeover;
 import io.matriarch.cluster.internal.catalog.CatalogDecisions;
 import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.cluster.internal.etcd.EtcdMoveOperation;
+import io.matriarch.cluster.internal.host.HostDecider;
 import io.matriarch.cluster.internal.job.JobDecider;
 import io.matriarch.cluster.internal.journal.AdoptionProgress;
 import io.matriarch.cluster.internal.journal.EarlierData;
@@ -51,6 +52,7 @@ import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.WalDamage;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSpec;
@@ -126,6 +128,7 @@ public final class ClusterDecider {
             case ClusterCommand.Switchover c -> c.candidate();
             case ClusterCommand.Failover c -> c.candidate();
             case ClusterCommand.StartJob c -> c.instance();
+            case ClusterCommand.Host c -> Optional.of(c.instance());
             case ClusterCommand.Backup _ -> state.leader().map(Leadership::instance);
             case ClusterCommand.Restore c -> c.instance().or(this::whereBackupsAre);
             case ClusterCommand.Apply _,
@@ -158,6 +161,13 @@ public final class ClusterDecider {
                 state.isStandby()
                         ? switchover(c)
                         : withInputs(switchover(c), new DecisionInputs.Request(true, c.candidate(), false));
+            case ClusterCommand.Failover c
+            when c.force()
+                    && c.candidate()
+                            .filter(id -> Standing.of(state, id).sortsDifferently())
+                            .isPresent() ->
+                new ClusterDecider(HostDecider.consenting(state, c.candidate().orElseThrow()), seen, now, ids)
+                        .decide(c);
             case ClusterCommand.Failover c ->
                 withInputs(failover(c), new DecisionInputs.Request(false, c.candidate(), c.force()));
             case ClusterCommand.Pause c -> Pausing.pause(state, c, now);
@@ -186,6 +196,8 @@ public final class ClusterDecider {
             case ClusterCommand.Site c ->
                 new SiteDecider(new DecisionContext(state, seen, now, ids)).decide(c.request());
             case ClusterCommand.WithoutTermination c -> Drain.withoutTermination(admit(c.command()), now);
+            case ClusterCommand.Host c ->
+                new HostDecider(new DecisionContext(state, seen, now, ids), c.instance()).decide(c.request());
             case ClusterCommand.Rotate c -> RotationProgress.start(state, seen, now, ids);
             case ClusterCommand.Abort c -> RunningOperations.abort(new DecisionContext(state, seen, now, ids), c);
         };
@@ -397,6 +409,10 @@ public final class ClusterDecider {
             return refused(new Refusal.NoCandidate(
                     List.of("%s is declared %s, and the instance that runs a restore must be eligible for promotion"
                             .formatted(id, role.get()))));
+        }
+        var differences = Standing.of(state, id).differences();
+        if (command.instance().isEmpty() && !differences.isEmpty()) {
+            return refused(new Refusal.NoCandidate(List.of(id + " " + differences.getFirst())));
         }
         return startTask(
                 TaskKind.RESTORE, operation -> InstanceTaskStarted.restore(operation, id, command.restoration(), now));

@@ -5,6 +5,7 @@ import io.matriarch.cluster.internal.backup.IntegrityProgress;
 import io.matriarch.cluster.internal.catalog.CatalogProgress;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.common.MembershipProgress;
+import io.matriarch.cluster.internal.host.HostProgress;
 import io.matriarch.cluster.internal.journal.AdoptionProgress;
 import io.matriarch.cluster.internal.journal.FoundCluster;
 import io.matriarch.cluster.internal.rollout.RolloutProgress;
@@ -169,7 +170,8 @@ public final class ClusterReactions {
     }
 
     private Reaction withLeader(Leadership leader) {
-        var recorded = StandbyChoice.fromEtcd(state, leader, seen, now);
+        var recorded =
+                StandbyChoice.fromEtcd(state, leader, seen, now).or(() -> HostProgress.software(state, seen, now));
         if (recorded.isPresent()) {
             return Reaction.of(recorded.get());
         }
@@ -217,6 +219,9 @@ public final class ClusterReactions {
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
             events.addAll(CatalogProgress.events(state, seen, now));
+        }
+        if (events.isEmpty() && !byAgent) {
+            events.addAll(HostProgress.events(new DecisionContext(state, seen, now, ids)));
         }
         return new Reaction(FirstWrite.superseding(state, events, now), assessed.needs());
     }

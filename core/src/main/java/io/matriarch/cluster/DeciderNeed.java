@@ -1,6 +1,7 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.common.StandbyCondition;
+import io.matriarch.cluster.internal.host.HostProgress;
 import io.matriarch.failover.LeaderCondition;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
@@ -40,6 +41,9 @@ public final class DeciderNeed {
         }
         var leader = state.leader().get();
         return ofCluster(state, leader, member)
+                .or(() -> because(
+                        "its host has other software",
+                        HostProgress.unrecorded(own.get(), member.report()).isPresent()))
                 .or(() -> because("its assignment is outdated", !isAssigned(state, member)))
                 .or(() -> state.isLedBy(own.get().id())
                         ? ofLeader(state, member.report())

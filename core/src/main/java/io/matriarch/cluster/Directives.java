@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.cluster.internal.drain.Drain;
+import io.matriarch.cluster.internal.host.HostProgress;
 import io.matriarch.cluster.internal.site.SiteProgress;
 import io.matriarch.cluster.internal.upgrade.MajorUpgradeProgress;
 import io.matriarch.failover.NodeView;
@@ -60,6 +61,7 @@ final class Directives {
                 .or(() -> instance.task()
                         .flatMap(task -> new TaskOperation(context, id, task).drain())
                         .or(() -> MajorUpgradeProgress.drain(context, id))
+                        .or(() -> HostProgress.drain(context, instance))
                         .flatMap(Drain::order));
     }
 

@@ -9,6 +9,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.host.Standing;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -64,7 +65,8 @@ record FoundFailover(
     /** Who else could lead, but for the old leader. */
     private Stream<InstanceId> rivals() {
         return state.instances().values().stream()
-                .filter(instance -> instance.spec().mayLead() && !state.isLedBy(instance.id()))
+                .filter(instance ->
+                        new Standing(state, instance).asCandidate().mayLead() && !state.isLedBy(instance.id()))
                 .map(InstanceState::id)
                 .filter(id -> !id.equals(change.to()));
     }

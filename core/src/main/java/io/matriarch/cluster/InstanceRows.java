@@ -24,6 +24,8 @@ import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.catalog.CatalogReport;
 import io.matriarch.protocol.internal.disk.DiskReport;
+import io.matriarch.protocol.internal.host.HostWork;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
@@ -102,6 +104,12 @@ final class InstanceRows {
                 Optional.of(Stream.of(
                                         state.paused() && leads ? "paused: automatic failover is suspended" : "",
                                         leads ? withoutStandby(state, seen) : "",
+                                        instance.hostOrNone()
+                                                .work()
+                                                .filter(work -> work.phase() != HostWork.Phase.ENDED)
+                                                .map(HostWork::words)
+                                                .orElse(""),
+                                        new Standing(state, instance).finding().orElse(""),
                                         Relief.space(node)
                                                         .filter(DiskReport::refusesWrites)
                                                         .isPresent()

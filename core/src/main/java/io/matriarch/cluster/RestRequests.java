@@ -33,13 +33,18 @@ public final class RestRequests {
 
     /** @param agent the instance whose agent has accepted the request */
     public static Step of(ClusterState state, InstanceId agent, RestRequest request) {
-        if (!(request instanceof RestRequest.Overwritten)
+        if (!(request instanceof RestRequest.Overwritten || request instanceof RestRequest.HostStops)
                 && state.settings().declared(NamedSetting.REST_USER).isEmpty()) {
             return reply(RestReply.Status.REFUSED, "the inventory declares no patroni_password");
         }
         return switch (request) {
             case RestRequest.Maintain(var what, var due) -> maintain(state, agent, what, due);
             case RestRequest.Failover failover -> failover(state, failover);
+            case RestRequest.HostStops(var isRepeated) ->
+                isRepeated || state.paused() || state.change().isPresent() || !state.isLedBy(agent)
+                        ? new Step.Reply(accepted(state, state.change().map(LeadershipChange::operation)))
+                        : new Step.Execute(new ClusterCommand.Maintain(
+                                new Maintenance.Switchover(Optional.of(agent), Optional.empty())));
             case RestRequest.Reinitialize() -> new Step.Execute(new ClusterCommand.Reinit(agent));
             case RestRequest.SetPause(var paused) ->
                 new Step.Execute(paused ? new ClusterCommand.Pause() : new ClusterCommand.Resume());

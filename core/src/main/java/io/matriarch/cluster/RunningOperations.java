@@ -9,6 +9,7 @@ import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.cluster.internal.etcd.EtcdMoveOperation;
 import io.matriarch.cluster.internal.handover.HandoverOperation;
+import io.matriarch.cluster.internal.host.HostOperation;
 import io.matriarch.cluster.internal.job.JobOperation;
 import io.matriarch.cluster.internal.rollout.CommitWarning;
 import io.matriarch.cluster.internal.rollout.RolloutOperation;
@@ -50,6 +51,7 @@ public final class RunningOperations {
             PendingFailover::in,
             CommitWait::in,
             JobOperation::in,
+            HostOperation::in,
             ScheduledOperation::in);
 
     private RunningOperations() {}

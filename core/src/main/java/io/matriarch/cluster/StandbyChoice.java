@@ -12,6 +12,8 @@ import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.host.HostWork;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Instant;
 import java.util.Optional;
@@ -84,13 +86,23 @@ final class StandbyChoice {
                 there.add(id);
             }
         }
-        return there;
+        // One whose host is being drained stays for as long as it is the only one.
+        var staying = new TreeSet<>(there);
+        staying.removeIf(id -> isDrained(state, id));
+        return staying.isEmpty() ? there : staying;
+    }
+
+    private static boolean isDrained(ClusterState state, InstanceId id) {
+        return state.instance(id)
+                .filter(member ->
+                        member.hostOrNone().phase().isWithin(HostWork.Phase.LEAVING, HostWork.Phase.REBOOTING))
+                .isPresent();
     }
 
     /** Until one does, writes had better be with somebody who never leads than wait. */
     private static boolean doesAnHeirStream(ClusterState state, Observations seen, SortedSet<InstanceId> there) {
         return there.stream()
-                .filter(id -> state.instance(id).orElseThrow().spec().mayLead())
+                .filter(id -> Standing.of(state, id).asSynchronous().mayLead())
                 .anyMatch(id -> Streaming.isConfirmed(state, seen, id));
     }
 
@@ -128,6 +140,9 @@ final class StandbyChoice {
 
     private static String whyGone(
             ClusterState state, InstanceId id, SortedSet<InstanceId> available, SortedSet<InstanceId> inZones) {
+        if (isDrained(state, id)) {
+            return " is being drained";
+        }
         if (available.contains(id)) {
             return inZones.contains(id) ? " ranks below the others" : " is in the primary's zone";
         }

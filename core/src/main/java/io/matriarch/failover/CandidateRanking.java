@@ -12,6 +12,7 @@ import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.WalPosition;
+import io.matriarch.protocol.internal.host.Standing;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -200,6 +201,10 @@ public record CandidateRanking(
         }
         if (!instance.spec().mayLead()) {
             return Optional.of("tagged nofailover");
+        }
+        var standing = new Standing(state, instance);
+        if (standing.sortsDifferently() || (bar.planned() && standing.drawback().isPresent())) {
+            return standing.drawback();
         }
         var isChosenCopy =
                 bar.mayLackBytes() == Long.MAX_VALUE && node.storage().kept().isPresent();

@@ -3,12 +3,13 @@ package io.matriarch.failover;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.host.Standing;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Who is to lead only where nobody else will do: who has damaged pages; whose disk is full, for PostgreSQL ends when it is promoted there; and after those, who was to
+ * Who is to lead only where nobody else will do: who has damaged pages, or a host that differs or is drained; whose disk is full, for PostgreSQL ends when it is promoted there; and after those, who was to
  * lead already since the leader was suspected, and did not.
  */
 final class LastResorts {
@@ -30,7 +31,8 @@ final class LastResorts {
         var damaged = state.instances().keySet().stream()
                 .filter(id -> !tried.contains(id)
                         && !Room.isSpent(seen.node(id))
-                        && pageDamage(seen, id).isPresent());
+                        && (pageDamage(seen, id).isPresent()
+                                || Standing.of(state, id).drawback().isPresent()));
         return Stream.of(damaged, starved, tried.stream()).flatMap(some -> some).toList();
     }
 

@@ -19,6 +19,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ZonePolicy;
 import java.time.Duration;
@@ -128,7 +129,8 @@ public final class PledgedStandbys {
      */
     public boolean awaitsOthers(LeadershipChange.Revocation change, Instant now) {
         var hasDamaged = pledged.keySet().stream()
-                .anyMatch(id -> LastResorts.pageDamage(seen, id).isPresent());
+                .anyMatch(id -> LastResorts.pageDamage(seen, id).isPresent()
+                        || Standing.of(state, id).drawback().isPresent());
         return (hasDamaged
                         || SyncPolicy.of(state.settings()).nodeCount().isPresent()
                         || !zones.policy().equals(ZonePolicy.NONE))
@@ -273,6 +275,9 @@ public final class PledgedStandbys {
         if (instance.filter(found -> found.spec().mayLead()).isEmpty()) {
             return Optional.of("its role or the nofailover tag excludes promotion");
         }
+        if (Standing.of(state, id).sortsDifferently()) {
+            return Standing.of(state, id).drawback();
+        }
         if (instance.flatMap(InstanceState::task).isPresent()) {
             return Optional.of("has a task in progress");
         }
@@ -383,6 +388,8 @@ public final class PledgedStandbys {
                 .toList();
         var there = others.stream()
                 .filter(pledged::containsKey)
+                .filter(id ->
+                        !state.instance(id).orElseThrow().hostOrNone().phase().keepsStopped())
                 .filter(id -> trust.divergence(id).isEmpty())
                 .filter(id -> !seen.node(id).isOfAnotherSystem(state))
                 .toList();

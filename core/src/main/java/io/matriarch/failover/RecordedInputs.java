@@ -71,11 +71,12 @@ public final class RecordedInputs {
 
     private static InstanceState withoutSettings(InstanceState instance) {
         return new InstanceState(
-                instance.spec().with(Optional.empty()),
-                instance.membership(),
-                instance.since(),
-                Optional.empty(),
-                instance.task());
+                        instance.spec().with(Optional.empty()),
+                        instance.membership(),
+                        instance.since(),
+                        Optional.empty(),
+                        instance.task())
+                .with(instance.hostOrNone());
     }
 
     private static Suspicion withoutReasons(Suspicion suspicion) {

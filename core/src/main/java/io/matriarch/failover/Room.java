@@ -5,6 +5,7 @@ import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.host.Standing;
 import java.util.Optional;
 
 /**
@@ -37,7 +38,7 @@ public final class Room {
             return false;
         }
         var heirs = state.instances().values().stream()
-                .filter(instance -> instance.spec().mayLead())
+                .filter(instance -> new Standing(state, instance).asCandidate().mayLead())
                 .map(InstanceState::id)
                 .filter(id -> !id.equals(leader))
                 .map(seen::node)

@@ -10,6 +10,7 @@ import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.host.Standing;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -156,7 +157,7 @@ final class SynchronousStandbys {
 
     private boolean hasHeir(SortedSet<InstanceId> standbys) {
         return standbys.stream()
-                .filter(id -> state.instance(id).orElseThrow().spec().mayLead())
+                .filter(id -> Standing.of(state, id).asCandidate().mayLead())
                 .anyMatch(id -> record().filter(
                                 stored -> PledgedStandbys.mayBeOfAnotherFork(state, seen, id, stored.record()))
                         .isEmpty());

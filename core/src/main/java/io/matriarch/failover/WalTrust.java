@@ -4,6 +4,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.WalDamage;
 import io.matriarch.protocol.internal.WalPosition;
+import io.matriarch.protocol.internal.host.Standing;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -107,7 +108,7 @@ record WalTrust(ClusterState state, Observations seen) {
                 && missingData(damaged).isEmpty()
                 && standbys.stream()
                         .filter(id -> objection(id).isEmpty()
-                                && state.instance(id).orElseThrow().spec().mayLead())
+                                && Standing.of(state, id).asCandidate().mayLead())
                         .flatMap(id -> seen.node(id).postgres().flatMap(Changes::endOf).stream())
                         .anyMatch(sound -> !sound.isBehind(received.get()));
     }

@@ -43,7 +43,8 @@ public final class Routing {
 
     /** Whether a member that is well passes the service's check, leading or not. */
     private static boolean passes(ServiceSpec service, Member member, boolean leads, boolean synchronous) {
-        var replica = !leads && !member.patroni().noloadbalance();
+        var replica =
+                !leads && !member.patroni().noloadbalance() && member.status().isEmpty();
         var path = service.check().replaceFirst("[?].*", "");
         return switch (path) {
             case String asking when ServiceMembers.ASKS_WHO_LEADS.contains(asking) -> leads;

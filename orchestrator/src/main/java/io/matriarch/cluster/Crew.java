@@ -28,6 +28,7 @@ import io.matriarch.protocol.cluster.PasswordRotation;
 import io.matriarch.protocol.cluster.Rollout;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.time.Duration;
 import java.time.Instant;
@@ -156,7 +157,7 @@ final class Crew {
     private void deploy(ClusterState state) {
         switch (state.lifecycle()) {
             case MANAGED, LEAVING -> {
-                var members = members(state);
+                var members = Standing.members(state);
                 state.instances().values().forEach(instance -> deploy(state, members, instance));
             }
             case UNKNOWN, REMOVED -> {}
@@ -182,12 +183,6 @@ final class Crew {
             assignments.remove(id);
             works.remove(id);
         }
-    }
-
-    private static List<Member> members(ClusterState state) {
-        return state.instances().values().stream()
-                .map(member -> Member.of(member.spec()))
-                .toList();
     }
 
     private static NodeProfile profile(ClusterState state, List<Member> members, InstanceState instance) {

@@ -54,6 +54,9 @@ final class RestRelay {
             return new Attribution(
                     "etcd:unknown", Optional.empty(), Optional.of("found by the agent of " + news.instance()));
         }
+        if (news.message().request() instanceof RestRequest.HostStops) {
+            return new Attribution("host:" + news.instance(), Optional.empty(), Optional.of("its host shuts down"));
+        }
         return new Attribution(
                 "patroni:" + state.settings().declared(NamedSetting.REST_USER).orElseThrow(),
                 news.message().client().filter(address -> address.matches("[\\w.:%-]{1,64}")),

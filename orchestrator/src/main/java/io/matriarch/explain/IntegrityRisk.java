@@ -6,6 +6,7 @@ import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.internal.IntegrityState;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,11 @@ record IntegrityRisk(ClusterState state, Observations seen, Instant now) {
 
     List<Risk.Finding> findings() {
         var findings = new ArrayList<Risk.Finding>();
+        state.instances()
+                .forEach((id, member) -> new Standing(state, member)
+                        .finding()
+                        .ifPresent(what -> findings.add(Risk.Finding.warning(
+                                "member-differs", "%s %s; see docs/patching.md".formatted(id, what)))));
         state.instances()
                 .forEach((id, instance) -> instance.integrityOrNone()
                         .pageDamage()

@@ -171,6 +171,7 @@ public record Overrides(
         for (var tag : tags) {
             spec = tag.instance().equals(spec.id()) ? tag.on(spec) : spec;
         }
-        return new InstanceState(spec, instance.membership(), instance.since(), instance.ailment(), instance.task());
+        return new InstanceState(spec, instance.membership(), instance.since(), instance.ailment(), instance.task())
+                .with(instance.hostOrNone());
     }
 }

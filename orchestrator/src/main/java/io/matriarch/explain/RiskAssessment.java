@@ -15,6 +15,7 @@ import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.ClosedPrimary;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -246,6 +247,8 @@ public final class RiskAssessment {
                 .filter(verdict -> state.instance(verdict.instance())
                         .flatMap(member -> member.integrityOrNone().pageDamage())
                         .isEmpty())
+                .filter(verdict ->
+                        Standing.of(state, verdict.instance()).drawback().isEmpty())
                 .map(verdict -> verdict.instance().value())
                 .toList();
     }

@@ -41,6 +41,16 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                         : Plan.of(new Step.AuthorizeKey(layout.user(), publicKey)));
     }
 
+    /** A cluster runs without it, so {@code doctor} does not ask for it. */
+    Plan maintenance(SurveyedHost host) {
+        return host.spec().instances().stream()
+                .filter(_ -> host.facts().hasSystemd())
+                .flatMap(instance -> layout.unit(instance).maintenanceFiles().stream())
+                .filter(file -> !host.facts().answer("checksum", file.path()).equals(Optional.of(sha256(file.text()))))
+                .map(file -> Plan.of(new Step.WriteFile(file, false)))
+                .reduce(Plan.NOTHING, Plan::and);
+    }
+
     private Plan plan(SurveyedHost host, Plan key) {
         if (!host.spec().runsPostgres()) {
             return Plan.NOTHING;

@@ -98,7 +98,8 @@ record HostProbe(NodeLayout layout, Optional<String> publicKey, InstantSource cl
         layout.directories(instance).forEach(path -> questions.add("directory:" + path));
         questions.add("unit:" + unit.name());
         questions.add("patroni:" + instance.settings().restPort());
-        unit.files().forEach(file -> questions.add("checksum:" + file.path()));
+        Stream.concat(unit.files().stream(), unit.maintenanceFiles().stream())
+                .forEach(file -> questions.add("checksum:" + file.path()));
         questions.add("sudo:" + HostPlanner.startCommand(unit.name()));
         instance.settings()
                 .around()

@@ -34,7 +34,7 @@ record PreparePlan(SurveyedHost host, Plan plan) {
         var etcd = new EtcdPlanner(etcdMembers, hosts, answering);
         return hosts.stream()
                 .map(host -> {
-                    var plan = postgres.plan(host, publicKey);
+                    var plan = postgres.plan(host, publicKey).and(postgres.maintenance(host));
                     if (etcdMembers.contains(host.spec())) {
                         plan = plan.and(
                                 joining.contains(host.spec())

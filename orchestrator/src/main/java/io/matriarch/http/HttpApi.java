@@ -15,6 +15,7 @@ import io.matriarch.http.internal.explain.IncidentLogs;
 import io.matriarch.http.internal.explain.IncidentResource;
 import io.matriarch.http.internal.explain.RiskResource;
 import io.matriarch.http.internal.handover.HandoverResource;
+import io.matriarch.http.internal.host.HostResource;
 import io.matriarch.http.internal.inventory.ApplyResource;
 import io.matriarch.http.internal.inventory.DeclaredSecrets;
 import io.matriarch.http.internal.job.JobResource;
@@ -113,6 +114,7 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new StanzaTakeoverResource(planning).routes());
         routes.addAll(new JobResource(planning).routes());
         routes.addAll(new RiskResource(ports.gateway(), ports.clock()).routes());
+        routes.addAll(new HostResource(ports.gateway(), ports.hosts(), placements, journal, new RandomIds()).routes());
         routes.addAll(new CaResource(ports.tls()).routes());
         routes.addAll(backups.routes());
         return routes;

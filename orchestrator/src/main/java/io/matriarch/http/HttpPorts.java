@@ -2,6 +2,7 @@ package io.matriarch.http;
 
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.dcs.internal.EtcdChanges;
+import io.matriarch.fleet.internal.host.HostAccess;
 import io.matriarch.handover.HandoverPlanner;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.persistence.audit.EventLog;
@@ -32,7 +33,40 @@ public record HttpPorts(
         ApiTls tls,
         HandoverPlanner handovers,
         Optional<RepositoryHosts> repositories,
-        Optional<EtcdChanges> etcdChanges) {
+        Optional<EtcdChanges> etcdChanges,
+        Optional<HostAccess> hosts) {
+
+    /** Without the maintenance of hosts. */
+    public HttpPorts(
+            ClusterGateway gateway,
+            EventLog log,
+            EventFeed feed,
+            SecretStore secrets,
+            EtcdChoice etcd,
+            BooleanSupplier ready,
+            InstantSource clock,
+            IdempotencyKeys keys,
+            AccessPorts access,
+            ApiTls tls,
+            HandoverPlanner handovers,
+            Optional<RepositoryHosts> repositories,
+            Optional<EtcdChanges> etcdChanges) {
+        this(
+                gateway,
+                log,
+                feed,
+                secrets,
+                etcd,
+                ready,
+                clock,
+                keys,
+                access,
+                tls,
+                handovers,
+                repositories,
+                etcdChanges,
+                Optional.empty());
+    }
 
     /** Without trying etcd. */
     public HttpPorts(

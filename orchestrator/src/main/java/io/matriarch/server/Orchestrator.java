@@ -5,6 +5,7 @@ import akka.actor.setup.ActorSystemSetup;
 import akka.actor.setup.Setup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.remote.RemoteTransportException;
 import com.typesafe.config.Config;
@@ -14,8 +15,11 @@ import io.matriarch.cluster.sharding.ShardedClusters;
 import io.matriarch.dcs.internal.EtcdChanges;
 import io.matriarch.dcs.internal.EtcdSettings;
 import io.matriarch.dcs.internal.ServerEtcd;
+import io.matriarch.fleet.internal.host.HostAccess;
+import io.matriarch.fleet.internal.host.HostCoordinator;
 import io.matriarch.handover.HandoverSteps;
 import io.matriarch.handover.SurveyingPlanner;
+import io.matriarch.host.internal.etcd.ProbedVoters;
 import io.matriarch.http.AccessPorts;
 import io.matriarch.http.ApiTls;
 import io.matriarch.http.HttpApi;
@@ -33,6 +37,7 @@ import io.matriarch.persistence.secret.SecretEncryption;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.RandomIds;
 import io.matriarch.runtime.SecureChance;
+import io.matriarch.runtime.Sleeper;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.secret.SharedKeyAgreement;
 import io.matriarch.signpost.OrchestratorTargets;
@@ -58,6 +63,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -171,7 +177,8 @@ public final class Orchestrator implements AutoCloseable {
                                 new SurveyingPlanner(
                                         hosts, leaders, settings.installation().etcd(), blocking),
                                 Optional.of(connector.repositoryHosts()),
-                                Optional.of(etcdChanges))),
+                                Optional.of(etcdChanges),
+                                Optional.of(coordinateHosts(clusters, connector, etcds, eventLog, system)))),
                 "the HTTP API cannot listen on %s:%d"
                         .formatted(settings.http().host(), settings.http().port()));
         parts.push(() -> await(http.stop(), "the HTTP API did not stop"));
@@ -181,6 +188,32 @@ public final class Orchestrator implements AutoCloseable {
         keep(signposts(settings, clusters, eventLog, system));
         keep(Forgetting.begin(clusters, eventLog, secrets, Pause.real()));
         keep(WarmUp.begin(Pause.real()));
+    }
+
+    private HostAccess coordinateHosts(
+            ShardedClusters clusters,
+            SshConnector connector,
+            EtcdSettings etcds,
+            JdbcEventLog eventLog,
+            ActorSystem<Void> system) {
+        var voters = new ProbedVoters(
+                state -> etcds.inUse(state.name(), state.settings()), InstantSource.system(), Sleeper.system());
+        var access = new HostAccess(connector.hostPrograms(), voters, new Semaphore(0));
+        keep(new HostCoordinator(
+                clusters,
+                access,
+                () -> ready.get() && isOldest(Cluster.get(system)),
+                eventLog::end,
+                InstantSource.system()));
+        return access;
+    }
+
+    /** The rule of Akka's singletons: an unreachable member counts until it has been removed. */
+    private static boolean isOldest(Cluster cluster) {
+        var self = cluster.selfMember();
+        return self.status().equals(MemberStatus.up())
+                && StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+                        .noneMatch(other -> other.isOlderThan(self));
     }
 
     private SignpostKeeper signposts(

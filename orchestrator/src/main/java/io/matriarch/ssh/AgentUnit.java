@@ -48,4 +48,23 @@ public record AgentUnit(String user, String baseDirectory, InstanceId instance) 
                 new RootFile("/etc/systemd/system/matriarch-agent@.service", "644", unit),
                 new RootFile("/etc/sudoers.d/matriarch-agent-" + instance.value(), "440", rule));
     }
+
+    /**
+     * What {@code host maintain} runs as root, and its sudo rule. The last file keeps the orchestrator's SSH session until the unit has stopped,
+     * so that a primary can hand over when its host shuts down.
+     */
+    public List<RootFile> maintenanceFiles() {
+        var program = "/usr/local/sbin/matriarch-maintain";
+        return List.of(
+                new RootFile(program, "755", RemoteScript.read("matriarch-maintain.sh")),
+                new RootFile(
+                        "/etc/sudoers.d/matriarch-maintain",
+                        "440",
+                        "%s ALL=(root) NOPASSWD: %s check, %2$s command, %2$s upgrade, %2$s reboot\n"
+                                .formatted(user, program)),
+                new RootFile(
+                        "/etc/systemd/system/session-.scope.d/matriarch-%s.conf".formatted(instance),
+                        "644",
+                        "[Unit]\nBefore=%s\n".formatted(name())));
+    }
 }

@@ -88,9 +88,13 @@ record HostConfiguration(AgentConfig config, Instant modifiedAt) {
 
     private boolean declares(ClusterSettings settings, List<Member> members, boolean paused, boolean handsOff) {
         return hasSettings(settings)
-                && config.members().equals(members)
+                && declared(config.members()).equals(declared(members))
                 && isPaused() == paused
                 && config.keepsHandsOff() == handsOff;
+    }
+
+    private static List<Member> declared(List<Member> members) {
+        return members.stream().map(member -> member.with(Optional.empty())).toList();
     }
 
     private boolean hasSettings(ClusterSettings settings) {

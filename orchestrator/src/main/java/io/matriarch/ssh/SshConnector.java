@@ -2,6 +2,7 @@ package io.matriarch.ssh;
 
 import io.matriarch.dcs.internal.EtcdSettings;
 import io.matriarch.failover.Timings;
+import io.matriarch.fleet.internal.host.HostPrograms;
 import io.matriarch.lease.internal.EtcdConnection;
 import io.matriarch.node.NodeConnector;
 import io.matriarch.node.NodeProfile;
@@ -163,6 +164,15 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
 
     SshSession connect(NodeProfile profile) throws SshFailure {
         return routes.connect(profile);
+    }
+
+    /** Beside the agent's session. A host that boots may refuse it, which is not remembered. */
+    SshSession connectAside(NodeProfile profile) throws SshFailure {
+        return routes.connect(profile, Duration.ofSeconds(5));
+    }
+
+    public HostPrograms hostPrograms() {
+        return new SshHostPrograms(this, installation);
     }
 
     /** For trying backup repositories from the hosts. */

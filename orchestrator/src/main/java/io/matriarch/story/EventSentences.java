@@ -32,6 +32,8 @@ import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverEnded;
 import io.matriarch.protocol.event.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverStarted;
+import io.matriarch.protocol.event.HostSoftwareChanged;
+import io.matriarch.protocol.event.HostWorkChanged;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
@@ -140,6 +142,8 @@ public final class EventSentences {
             case JobStarted e -> IntegritySentences.of(e);
             case BranchOpened e -> IntegritySentences.of(e);
             case JobEnded e -> IntegritySentences.of(e);
+            case HostSoftwareChanged e -> IntegritySentences.of(e);
+            case HostWorkChanged e -> e.instance() + ", " + e.work().words();
             case PageDamageChanged e -> IntegritySentences.of(e);
             case SystemRestored e -> IntegritySentences.of(e);
             case CatalogChangeOrdered e -> CatalogSentences.of(e);
@@ -300,7 +304,12 @@ public final class EventSentences {
             case InstanceHealthChanged e -> List.of();
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _ -> List.of();
             case SiteSwitchAdvanced _, SiteSwitchEnded _, SiteRoleChanged _ -> List.of();
-            case JobStarted _, PageDamageChanged _, SystemRestored _, ArchiveGapFound _ -> List.of();
+            case HostSoftwareChanged _,
+                    HostWorkChanged _,
+                    JobStarted _,
+                    PageDamageChanged _,
+                    SystemRestored _,
+                    ArchiveGapFound _ -> List.of();
             case EtcdMoveAdvanced _, EtcdMoveEnded _, TerminationDecided _, ClockCorrected _ -> List.of();
             case CatalogChangeOrdered _, CatalogChangeAbandoned _, CatalogRepaired _ -> List.of();
             case CatalogChanged e -> CatalogSentences.details(e);

@@ -1,6 +1,7 @@
 package io.matriarch.story;
 
 import io.matriarch.protocol.event.BranchOpened;
+import io.matriarch.protocol.event.HostSoftwareChanged;
 import io.matriarch.protocol.event.JobEnded;
 import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.event.PageDamageChanged;
@@ -9,6 +10,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.text.Amounts;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,5 +68,20 @@ final class IntegritySentences {
                         restored.stream(),
                         result.findings().stream().skip(result.failure().isPresent() ? 0 : 1))
                 .toList();
+    }
+
+    static String of(HostSoftwareChanged e) {
+        var parts = new ArrayList<String>();
+        e.software()
+                .collations()
+                .forEach((name, found) -> parts.add("has the collation %s %s"
+                        .formatted(name, found.version())
+                        .strip()));
+        e.software().missing().forEach(what -> parts.add("lacks the " + what));
+        return "the host of %s %s%s"
+                .formatted(
+                        e.instance(),
+                        parts.isEmpty() ? "has all that its databases use" : String.join(", ", parts),
+                        e.software().verified() ? "; amcheck has verified its indexes" : "");
     }
 }

@@ -44,7 +44,21 @@ stop_agent() {
     gone_within 100 || kill_agents
 }
 
+# The agent asks for a switchover, and removes the file when that has ended or cannot be had.
+hand_over() {
+    [ ! -e "$data/standby.signal" ] && touch "$agent/host-stops" || return 0
+    remaining=450
+    while [ "$remaining" -gt 0 ] && [ -e "$agent/host-stops" ] && listens; do
+        remaining=$((remaining - 1))
+        sleep 0.2
+    done
+    rm -f "$agent/host-stops"
+    # For the held clients to be passed on, and the other hosts' proxies to notice.
+    sleep 2
+}
+
 shut_down() {
+    hand_over
     # With the agent running: it renews the lease during the shutdown checkpoint and reports the end of WAL.
     stop_postgres
     sleep 1

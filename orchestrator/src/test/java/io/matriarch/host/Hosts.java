@@ -71,7 +71,8 @@ public final class Hosts {
                 "writable|" + LAYOUT.home(instance) + "|yes",
                 "unit-enabled|" + unit.name() + "|enabled"));
         Stream.of(Sidecar.values()).forEach(sidecar -> all.add("program|" + sidecar.program + "|yes"));
-        unit.files().forEach(file -> all.add("checksum|" + file.path() + "|" + HostPlanner.sha256(file.text())));
+        Stream.concat(unit.files().stream(), unit.maintenanceFiles().stream())
+                .forEach(file -> all.add("checksum|" + file.path() + "|" + HostPlanner.sha256(file.text())));
         return bare(host, all.toArray(String[]::new));
     }
 

@@ -95,7 +95,7 @@ public final class PatroniKeys {
         Member.of(config.instance(), config.members()).ifPresent(self -> {
             var tags = self.patroni();
             flag(node, "nofailover", tags.nofailover() || !self.mayLead());
-            flag(node, "noloadbalance", tags.noloadbalance());
+            flag(node, "noloadbalance", tags.noloadbalance() || self.status().isPresent());
             flag(node, "nosync", tags.nosync());
             flag(node, "clonefrom", tags.clonefrom());
             tags.replicatefrom().ifPresent(relay -> node.put("replicatefrom", PatroniWords.name(relay, config)));

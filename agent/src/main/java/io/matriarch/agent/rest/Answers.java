@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.patroni.ScheduleKeys;
+import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport.Replay;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.StandbyName;
@@ -111,7 +112,10 @@ final class Answers {
     }
 
     private static Answer pooled(Answer ofServer, Snapshot seen) {
-        return ofServer.status() != Answer.OK && seen.serverAway() ? code(Answer.NOT_FOUND) : ofServer;
+        return ofServer.status() != Answer.OK
+                        && (seen.serverAway() || Member.statusIn(seen.config()).isPresent())
+                ? code(Answer.NOT_FOUND)
+                : ofServer;
     }
 
     private static Answer code(boolean yes) {

@@ -179,7 +179,7 @@ public final class WriteApi {
                                 false,
                                 Answer.text(Answer.OK, "scheduled restart deleted"))
                         : Answer.text(Answer.NOT_FOUND, "no restarts are scheduled");
-            case RestRequest.Progress _, RestRequest.Overwritten _ ->
+            case RestRequest.Progress _, RestRequest.Overwritten _, RestRequest.HostStops _ ->
                 throw new IllegalStateException("no client sends " + request);
         };
     }

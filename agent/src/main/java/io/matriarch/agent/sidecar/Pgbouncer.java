@@ -104,7 +104,11 @@ final class Pgbouncer {
     /** While its server is away clients wait instead of being turned away: a crashed one is back within a second. */
     private Sidecar toOwnServer() {
         var self = Optional.of(situation.config().instance());
-        return sidecar(OWN, pooler.port(), self, hold(situation.serverAway().orElse(false)));
+        var server = situation
+                .leader()
+                .filter(_ -> Member.statusIn(situation.config()).isPresent())
+                .or(() -> self);
+        return sidecar(OWN, pooler.port(), server, hold(situation.serverAway().orElse(false)));
     }
 
     private static List<String> hold(boolean waits) {
@@ -136,7 +140,7 @@ final class Pgbouncer {
                 .or(() -> server.flatMap(this::connection));
         files.put(CONFIGURATION, configuration(connection, hop, settings) + peers(port));
         files.put("users.txt", users());
-        var leads = server.equals(situation.leader());
+        var leads = name.equals(OF_LEADER) || situation.leader().equals(Optional.of(config.instance()));
         files.put(
                 "hba.conf",
                 AccessRules.ofPooler(config, pooler.access().orElse(AccessSpec.NONE), leads, PoolerConsole.USER));

@@ -48,7 +48,9 @@ public enum Admission {
         CLUSTER_REMOVAL,
         /** No operation, but a pause in which agents carry nothing out. A command that changes nothing is not refused for it. */
         HANDS_OFF,
-        ETCD_MOVE
+        ETCD_MOVE,
+        /** A host is out of service. */
+        HOST
     }
 
     /**
@@ -76,6 +78,7 @@ public enum Admission {
             case UPGRADE_ENDED -> duringUpgradeEnded(requested, there);
             case OUTDATED_JOURNAL -> duringOutdatedJournal(requested);
             case CLUSTER_REMOVAL -> duringClusterRemoval(requested);
+            case HOST -> duringHostWork(requested, there);
             case ETCD_MOVE -> duringEtcdMove(requested);
             case HANDS_OFF -> duringHandsOff(requested);
         };
@@ -299,6 +302,15 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE -> ALLOWED;
             case ABORT, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE, SITE_SWITCH, MOVE_ETCD -> ALLOWED;
+        };
+    }
+
+    private static Admission duringHostWork(Requested requested, boolean there) {
+        return switch (requested) {
+            case HANDS_OFF, ROLLING_RESTART, RELEASE, UPGRADE, ROTATE, SITE_SWITCH, MOVE_ETCD -> BUSY;
+            case RESTART_OR_REINIT, JOB, RESTORE -> there ? BUSY : ALLOWED;
+            case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER, BACKUP -> ALLOWED;
+            case PAUSE, RESUME, NOTE, RECORD, DUE, ABORT, UPGRADE_DECISION -> ALLOWED;
         };
     }
 }

@@ -1,6 +1,8 @@
 package io.matriarch.cluster.internal;
 
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.internal.host.HostRequest;
+import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
@@ -22,7 +24,7 @@ public enum Requested {
     ROLLING_RESTART,
     /** Stops and starts nothing: a reload, a new schedule, the end of a rolling restart. */
     NOTE,
-    /** A scheduled operation has come due. Its command is admitted as well. */
+    /** A scheduled operation or the turn of a host has come due. Its command is admitted as well. */
     DUE,
     ABORT,
     UPGRADE,
@@ -64,6 +66,13 @@ public enum Requested {
             case ClusterCommand.StartJob _ -> JOB;
             case ClusterCommand.WithoutTermination wrapper -> of(wrapper.command());
             case ClusterCommand.Rotate _ -> ROTATE;
+            case ClusterCommand.Host host ->
+                switch (host.request()) {
+                    case HostRequest.Advance advance -> advance.phase() == HostWork.Phase.QUEUED ? DUE : NOTE;
+                    case HostRequest.Queue _, HostRequest.Replace _, HostRequest.Undrain _, HostRequest.Promote _ ->
+                        NOTE;
+                    case HostRequest.Wait _, HostRequest.Fail _ -> RECORD;
+                };
             case ClusterCommand.Site site ->
                 site.request() instanceof SiteRequest.Demote || site.request() instanceof SiteRequest.Check
                         ? SITE_SWITCH

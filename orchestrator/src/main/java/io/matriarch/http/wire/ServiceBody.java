@@ -2,9 +2,8 @@ package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.cluster.ClusterView;
-import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.protocol.spec.ServiceSpec;
@@ -48,10 +47,7 @@ public record ServiceBody(
     }
 
     private static ServiceBody of(ServiceSpec service, ClusterView view) {
-        var members = view.state().instances().values().stream()
-                .map(InstanceState::spec)
-                .map(Member::of)
-                .toList();
+        var members = Standing.members(view.state());
         var well = view.rows().stream()
                 .filter(row -> RowBody.of(row).isWell())
                 .map(ClusterView.Row::instance)

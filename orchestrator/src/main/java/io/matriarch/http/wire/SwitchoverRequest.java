@@ -1,5 +1,6 @@
 package io.matriarch.http.wire;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Schema;
@@ -11,4 +12,11 @@ import java.util.Optional;
  * @param candidate replica to promote (default: the most advanced eligible replica)
  */
 @Schema("SwitchoverRequest")
-public record SwitchoverRequest(@Is(InstanceId.class) Optional<String> candidate) {}
+public record SwitchoverRequest(
+        @Is(InstanceId.class) Optional<String> candidate,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> acceptDifferences) {
+
+    public SwitchoverRequest(Optional<String> candidate) {
+        this(candidate, Optional.empty());
+    }
+}

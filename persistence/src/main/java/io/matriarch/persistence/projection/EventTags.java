@@ -30,6 +30,8 @@ import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverEnded;
 import io.matriarch.protocol.event.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverStarted;
+import io.matriarch.protocol.event.HostSoftwareChanged;
+import io.matriarch.protocol.event.HostWorkChanged;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
@@ -143,8 +145,12 @@ public final class EventTags {
             case InstanceJoined e -> MEMBERSHIP;
             case InstanceLost e -> MEMBERSHIP;
             case InstanceHealthChanged e -> MEMBERSHIP;
-            case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _, PageDamageChanged _ ->
-                MEMBERSHIP;
+            case InstanceRebuildStarted _,
+                    InstanceRebuildRefused _,
+                    DiskStageReached _,
+                    PageDamageChanged _,
+                    HostSoftwareChanged _,
+                    HostWorkChanged _ -> MEMBERSHIP;
             case JobStarted _, BranchOpened _, JobEnded _, ArchiveGapFound _, SystemRestored _ -> TASK;
             case EtcdMoveAdvanced _, EtcdMoveEnded _, TerminationDecided _, ClockCorrected _ -> ADMINISTRATION;
             case CatalogChangeOrdered _, CatalogChanged _, CatalogChangeAbandoned _, CatalogRepaired _ ->

@@ -32,6 +32,8 @@ import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverEnded;
 import io.matriarch.protocol.event.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverStarted;
+import io.matriarch.protocol.event.HostSoftwareChanged;
+import io.matriarch.protocol.event.HostWorkChanged;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
@@ -119,6 +121,8 @@ public final class EventManifests {
         name(JobEnded.class, "job-ended", 1);
         name(ArchiveGapFound.class, "archive-gap-found", 1);
         name(PageDamageChanged.class, "page-damage-changed", 1);
+        name(HostSoftwareChanged.class, "host-software-changed", 1);
+        name(HostWorkChanged.class, "host-work-changed", 1);
         name(SystemRestored.class, "system-restored", 1);
         name(CatalogChangeOrdered.class, "catalog-change-ordered", 1);
         name(CatalogChanged.class, "catalog-changed", 1);

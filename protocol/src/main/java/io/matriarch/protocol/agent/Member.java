@@ -1,7 +1,9 @@
 package io.matriarch.protocol.agent;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.host.MemberStatus;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -18,7 +20,17 @@ import java.util.Optional;
  * @param declared what it was declared to be, which says nothing of who leads
  */
 public record Member(
-        InstanceId instance, NodeAddress address, Optional<DeclaredRole> declared, Optional<InstanceTags> tags) {
+        InstanceId instance,
+        NodeAddress address,
+        Optional<DeclaredRole> declared,
+        Optional<InstanceTags> tags,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MemberStatus> status) {
+
+    /** One that is in service. */
+    public Member(
+            InstanceId instance, NodeAddress address, Optional<DeclaredRole> declared, Optional<InstanceTags> tags) {
+        this(instance, address, declared, tags, Optional.empty());
+    }
 
     /** A member of whom nothing is known but where it is. */
     public Member(InstanceId instance, NodeAddress address) {
@@ -67,5 +79,14 @@ public record Member(
 
     public static Member of(InstanceSpec spec) {
         return new Member(spec.id(), spec.address(), Optional.of(spec.role()), spec.tags());
+    }
+
+    public Member with(Optional<MemberStatus> other) {
+        return new Member(instance, address, declared, tags, other);
+    }
+
+    /** Of the instance that has this configuration. */
+    public static Optional<MemberStatus> statusIn(AgentConfig config) {
+        return of(config.instance(), config.members()).flatMap(Member::status);
     }
 }

@@ -19,7 +19,8 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = RestRequest.CancelSwitchover.class, name = "cancel-switchover"),
     @JsonSubTypes.Type(value = RestRequest.CancelRestart.class, name = "cancel-restart"),
     @JsonSubTypes.Type(value = RestRequest.Progress.class, name = "progress"),
-    @JsonSubTypes.Type(value = RestRequest.Overwritten.class, name = "overwritten")
+    @JsonSubTypes.Type(value = RestRequest.Overwritten.class, name = "overwritten"),
+    @JsonSubTypes.Type(value = RestRequest.HostStops.class, name = "host-stops")
 })
 public sealed interface RestRequest {
 
@@ -54,4 +55,11 @@ public sealed interface RestRequest {
         CONFIG,
         FAILOVER
     }
+
+    /**
+     * The agent's host shuts down, and waits for as long as the reply has an operation.
+     *
+     * @param isRepeated whether it only asks how far the switchover is
+     */
+    record HostStops(boolean isRepeated) implements RestRequest {}
 }

@@ -13,6 +13,7 @@ import io.matriarch.protocol.internal.catalog.CatalogState;
 import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.drain.Termination;
 import io.matriarch.protocol.internal.etcd.EtcdMove;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -472,12 +473,14 @@ public record ClusterState(
         if (policy.nodeCount().isPresent()) {
             return quorumOf(policy.preferred(there.stream()
                     .flatMap(id -> instance(id).stream())
-                    .map(InstanceState::spec)
+                    .map(member -> new Standing(this, member).asSynchronous())
                     .toList()));
         }
         var heirs = there.stream()
-                .filter(id ->
-                        instance(id).filter(found -> found.spec().mayLead()).isPresent())
+                .filter(id -> instance(id)
+                        .filter(found ->
+                                new Standing(this, found).asSynchronous().mayLead())
+                        .isPresent())
                 .toList();
         var all = StandbySet.of(there);
         return heirs.isEmpty() || all.acknowledgements() > there.size() - heirs.size() ? all : StandbySet.of(heirs);

@@ -30,6 +30,8 @@ import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverEnded;
 import io.matriarch.protocol.event.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverStarted;
+import io.matriarch.protocol.event.HostSoftwareChanged;
+import io.matriarch.protocol.event.HostWorkChanged;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
@@ -130,6 +132,18 @@ final class Evolution {
             case BranchOpened e -> IntegrityEvolution.on(state, e);
             case JobEnded e -> IntegrityEvolution.on(state, e);
             case ArchiveGapFound e -> IntegrityEvolution.on(state, e);
+            case HostSoftwareChanged e ->
+                state.but()
+                        .with(
+                                e.instance(),
+                                member -> member.with(member.hostOrNone().with(e.software())))
+                        .build();
+            case HostWorkChanged e ->
+                state.but()
+                        .with(
+                                e.instance(),
+                                member -> member.with(member.hostOrNone().with(e.work())))
+                        .build();
             case PageDamageChanged e -> IntegrityEvolution.on(state, e);
             case SystemRestored e -> IntegrityEvolution.on(state, e);
             case EtcdMoveAdvanced e ->

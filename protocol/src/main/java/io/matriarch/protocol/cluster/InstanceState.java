@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.IntegrityState;
 import io.matriarch.protocol.internal.disk.DiskStep;
+import io.matriarch.protocol.internal.host.HostState;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.time.Instant;
 import java.util.Optional;
@@ -26,7 +27,21 @@ public record InstanceState(
         Optional<InstanceTask> task,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> lastRebuild,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<IntegrityState> integrity,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> lastDiskStep) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> lastDiskStep,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HostState> host) {
+
+    /** Without anything known of its host. */
+    public InstanceState(
+            InstanceSpec spec,
+            Membership membership,
+            Instant since,
+            Optional<String> ailment,
+            Optional<InstanceTask> task,
+            Optional<String> lastRebuild,
+            Optional<IntegrityState> integrity,
+            Optional<Instant> lastDiskStep) {
+        this(spec, membership, since, ailment, task, lastRebuild, integrity, lastDiskStep, Optional.empty());
+    }
 
     /** Without a rewind or clone on record. */
     public InstanceState(
@@ -43,36 +58,37 @@ public record InstanceState(
     }
 
     InstanceState redeclared(InstanceSpec next) {
-        return new InstanceState(next, membership, since, ailment, task, lastRebuild, integrity, lastDiskStep);
+        return new InstanceState(next, membership, since, ailment, task, lastRebuild, integrity, lastDiskStep, host);
     }
 
     public InstanceState become(Membership next, Instant at) {
         return next == membership
                 ? this
-                : new InstanceState(spec, next, at, ailment, task, lastRebuild, integrity, lastDiskStep);
+                : new InstanceState(spec, next, at, ailment, task, lastRebuild, integrity, lastDiskStep, host);
     }
 
     public InstanceState suffer(Optional<String> from) {
-        return new InstanceState(spec, membership, since, from, task, lastRebuild, integrity, lastDiskStep);
+        return new InstanceState(spec, membership, since, from, task, lastRebuild, integrity, lastDiskStep, host);
     }
 
     public InstanceState begin(InstanceTask next) {
         return new InstanceState(
-                spec, membership, since, ailment, Optional.of(next), lastRebuild, integrity, lastDiskStep);
+                spec, membership, since, ailment, Optional.of(next), lastRebuild, integrity, lastDiskStep, host);
     }
 
     public InstanceState finishTask() {
         return new InstanceState(
-                spec, membership, since, ailment, Optional.empty(), lastRebuild, integrity, lastDiskStep);
+                spec, membership, since, ailment, Optional.empty(), lastRebuild, integrity, lastDiskStep, host);
     }
 
     InstanceState recordedRebuild(String id) {
-        return new InstanceState(spec, membership, since, ailment, task, Optional.of(id), integrity, lastDiskStep);
+        return new InstanceState(
+                spec, membership, since, ailment, task, Optional.of(id), integrity, lastDiskStep, host);
     }
 
     InstanceState recorded(DiskStep step) {
         return new InstanceState(
-                spec, membership, since, ailment, task, lastRebuild, integrity, Optional.of(step.at()));
+                spec, membership, since, ailment, task, lastRebuild, integrity, Optional.of(step.at()), host);
     }
 
     public IntegrityState integrityOrNone() {
@@ -88,6 +104,24 @@ public record InstanceState(
                 task,
                 lastRebuild,
                 Optional.of(next).filter(_ -> !next.equals(IntegrityState.NONE)),
-                lastDiskStep);
+                lastDiskStep,
+                host);
+    }
+
+    public HostState hostOrNone() {
+        return host.orElse(HostState.NONE);
+    }
+
+    public InstanceState with(HostState next) {
+        return new InstanceState(
+                spec,
+                membership,
+                since,
+                ailment,
+                task,
+                lastRebuild,
+                integrity,
+                lastDiskStep,
+                Optional.of(next).filter(_ -> !next.equals(HostState.NONE)));
     }
 }

@@ -3,6 +3,7 @@ package io.matriarch.protocol.command;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.host.HostRequest;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.spec.BackupType;
@@ -42,6 +43,7 @@ public sealed interface ClusterCommand {
             case Restore c -> "restore";
             case StartJob c -> c.work().word();
             case Rotate c -> "rotate";
+            case Host c -> c.request() instanceof HostRequest.Promote ? "switchover" : "host";
             case Abort c -> "abort";
             case WithoutTermination c -> c.command().word();
         };
@@ -183,4 +185,7 @@ public sealed interface ClusterCommand {
             return command.dryRun();
         }
     }
+
+    /** Drain, maintain or replace the host of an instance. */
+    record Host(InstanceId instance, HostRequest request, boolean dryRun) implements ClusterCommand {}
 }

@@ -27,6 +27,8 @@ public sealed interface ClusterEvent
                 JobEnded,
                 ArchiveGapFound,
                 PageDamageChanged,
+                HostSoftwareChanged,
+                HostWorkChanged,
                 SystemRestored,
                 CatalogChangeOrdered,
                 CatalogChanged,

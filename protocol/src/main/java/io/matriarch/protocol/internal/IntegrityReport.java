@@ -3,6 +3,7 @@ package io.matriarch.protocol.internal;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.internal.job.JobStatus;
 import io.matriarch.protocol.internal.job.Preparation;
 import java.util.List;
@@ -13,19 +14,29 @@ import java.util.Optional;
  *
  * @param pageDamage the first sign of a damaged page in this data directory
  * @param archive on a primary with backups
+ * @param software once the server that runs now has been asked
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record IntegrityReport(
         Optional<String> pageDamage,
         Optional<ArchiveHealth> archive,
         List<JobStatus> jobs,
-        List<Preparation> prepared) {
+        List<Preparation> prepared,
+        Optional<Software> software) {
 
     public static final IntegrityReport NONE = damaged(Optional.empty());
 
     public IntegrityReport {
         jobs = List.copyOf(jobs);
         prepared = List.copyOf(prepared);
+    }
+
+    public IntegrityReport(
+            Optional<String> pageDamage,
+            Optional<ArchiveHealth> archive,
+            List<JobStatus> jobs,
+            List<Preparation> prepared) {
+        this(pageDamage, archive, jobs, prepared, Optional.empty());
     }
 
     /** One that says nothing else. */

@@ -189,6 +189,7 @@ final class Phrases {
                     ClusterCommand.Maintain _,
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
+                    ClusterCommand.Host _,
                     ClusterCommand.WithoutTermination _,
                     ClusterCommand.Site _,
                     ClusterCommand.StartJob _,

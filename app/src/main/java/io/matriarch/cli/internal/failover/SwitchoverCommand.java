@@ -53,6 +53,12 @@ public final class SwitchoverCommand extends OperationCommand {
             description = "Replica to promote (default: the most advanced eligible replica).")
     private @Nullable InstanceId candidate;
 
+    @Option(
+            names = "--accept-differences",
+            description =
+                    "Promote --candidate although its host sorts differently or lacks files. Unique indexes may then admit duplicates: follow docs/patching.md.")
+    private boolean acceptDifferences;
+
     @Mixin
     private final DryRun dryRun = new DryRun();
 
@@ -73,6 +79,10 @@ public final class SwitchoverCommand extends OperationCommand {
 
     @Override
     public boolean previews(ServerClient server) {
+        if (acceptDifferences
+                && (candidate == null || dryRun.isWanted() || start.text().isPresent())) {
+            throw CliFailure.usage("--accept-differences needs --candidate, and goes with neither --at nor --dry-run");
+        }
         if (start.text().isPresent()) {
             if (dryRun.isWanted()) {
                 output().orElseThrow().plan(begin(server));
@@ -98,7 +108,7 @@ public final class SwitchoverCommand extends OperationCommand {
             return server.post(
                     noTerminate.on(Paths.cluster(cluster) + "/schedules/switchover"), request, AnswerBody.class);
         }
-        var body = new SwitchoverRequest(name);
+        var body = new SwitchoverRequest(name, Optional.of(true).filter(_ -> acceptDifferences));
         var deadline = shell().deadline(FOR_SLOTS);
         for (var first = true; ; first = false) {
             try {

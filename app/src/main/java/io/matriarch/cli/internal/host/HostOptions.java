@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,13 +27,6 @@ import picocli.CommandLine.Spec;
 
 /** The options that {@code doctor} and {@code prepare} share. */
 public final class HostOptions {
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli looks at it
-    private boolean help;
 
     @Option(
             names = "--config",
@@ -74,8 +68,13 @@ public final class HostOptions {
 
     /** @throws CliFailure with every error of an invalid inventory */
     public InventorySource inventory(Path file) {
+        return inventory(file, UnaryOperator.identity());
+    }
+
+    /** The same after {@code edit} has changed its text in memory. */
+    InventorySource inventory(Path file, UnaryOperator<String> edit) {
         var secrets = new CallerSecrets(file, vault, System.getenv());
-        var text = secrets.inventoryText();
+        var text = edit.apply(secrets.inventoryText());
         var lookup = new HostLookup(new HostAliases(InetAddress::getAllByName)::addresses, List.of());
         return switch (InventoryParser.parse(file.toString(), text, NamedFiles.of(file, text), secrets, lookup)) {
             case InventoryReading.Accepted(var inventory) -> new InventorySource(inventory, text);

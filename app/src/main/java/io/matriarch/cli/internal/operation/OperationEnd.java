@@ -30,6 +30,8 @@ import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverEnded;
 import io.matriarch.protocol.event.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverStarted;
+import io.matriarch.protocol.event.HostSoftwareChanged;
+import io.matriarch.protocol.event.HostWorkChanged;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
@@ -161,6 +163,7 @@ public sealed interface OperationEnd {
                 Optional.empty();
             case JobStarted _, BranchOpened _, JobEnded _, ArchiveGapFound _, PageDamageChanged _, SystemRestored _ ->
                 Optional.empty();
+            case HostSoftwareChanged _, HostWorkChanged _ -> Optional.empty();
             case InstanceRedeclared e -> Optional.empty();
             case InstanceRemoved e -> Optional.empty();
             case InstanceTaskStarted e -> Optional.empty();

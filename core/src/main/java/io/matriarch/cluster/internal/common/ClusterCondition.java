@@ -33,7 +33,9 @@ public final class ClusterCondition {
             var well = state.isLedBy(instance.id())
                     ? isWellLed(state, seen.node(instance.id()))
                     : instance.membership() == Membership.JOINED && StandbyCondition.isInPlace(state, seen, instance);
-            if (!well || instance.task().isPresent()) {
+            if (!well
+                    || instance.task().isPresent()
+                    || instance.hostOrNone().phase().isOutOfService()) {
                 return false;
             }
         }

@@ -58,7 +58,10 @@ public final class MembershipProgress {
         return instance.membership() == Membership.JOINED
                         && !StandbyCondition.isCatchingUpLate(state, seen, instance)
                         && isOutOfTouch(state, seen, node, timings, now)
-                ? Optional.of(new InstanceLost(instance.id(), describe(node), now))
+                ? Optional.of(new InstanceLost(
+                        instance.id(),
+                        instance.hostOrNone().phase().keepsStopped() ? "its host is drained" : describe(node),
+                        now))
                 : Optional.empty();
     }
 

@@ -68,6 +68,7 @@ public final class Relays {
     private static boolean isOfUse(InstanceState instance) {
         return instance.membership() == Membership.JOINED
                 && instance.spec().delay().isEmpty()
+                && !instance.hostOrNone().phase().isOutOfService()
                 && !isLeaving(instance);
     }
 

@@ -23,6 +23,7 @@ import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.spec.RestartPlan;
 import java.time.Duration;
 import java.time.Instant;
@@ -229,8 +230,8 @@ public final class RolloutProgress {
             return Optional.empty();
         }
         var successors = instances()
-                .filter(instance ->
-                        !state.isLedBy(instance.id()) && instance.spec().mayLead())
+                .filter(instance -> !state.isLedBy(instance.id())
+                        && new Standing(state, instance).asSynchronous().mayLead())
                 .map(InstanceState::id)
                 .filter(id -> Streaming.isConfirmed(state, seen, id))
                 .filter(this::isDone)

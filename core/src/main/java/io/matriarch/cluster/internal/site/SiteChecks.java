@@ -3,6 +3,7 @@ package io.matriarch.cluster.internal.site;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteRole;
@@ -81,6 +82,9 @@ record SiteChecks(SiteView view) {
         view.candidates().stream()
                 .filter(id -> !view.streams(id))
                 .forEach(id -> reasons.add("%s does not stream from %s".formatted(id, view.leader())));
+        Standing.of(view.state(), view.leader())
+                .finding()
+                .ifPresent(what -> reasons.add(view.leader() + " " + what + " (docs/patching.md)"));
         var streaming = view.context().members(view::streams);
         new SiteSteps(view)
                 .synchronous(view.leader(), streaming)

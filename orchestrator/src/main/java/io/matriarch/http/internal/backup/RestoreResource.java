@@ -21,6 +21,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
@@ -116,7 +117,10 @@ public record RestoreResource(RestorePlanning planning) {
                 context,
                 id -> hasBackups
                         && state.instance(id).orElseThrow().spec().role().mayLead()
-                        && asked.instance().map(id::equals).orElse(true));
+                        && asked.instance()
+                                .map(id::equals)
+                                .orElseGet(() ->
+                                        Standing.of(state, id).differences().isEmpty()));
         return planning.planner(state, hosts, !hosts.isEmpty(), Optional.of(query(asked)));
     }
 
@@ -157,6 +161,7 @@ public record RestoreResource(RestorePlanning planning) {
     private static List<String> warnings(
             DecisionContext context, RestorePlanner planner, RestorePlan plan, ClusterCommand.Restore asked) {
         var warnings = new ArrayList<String>();
+        Standing.of(context.state(), plan.host()).finding().ifPresent(what -> warnings.add(plan.host() + " " + what));
         if (changesVersion(context.state(), plan)) {
             warnings.add("the cluster returns to PostgreSQL %d, which every host needs; all other members are cloned"
                     .formatted(plan.archive().major()));

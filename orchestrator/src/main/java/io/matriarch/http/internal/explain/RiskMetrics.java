@@ -24,6 +24,7 @@ public final class RiskMetrics {
             "archive-gap",
             "drill",
             "pages",
+            "hosts",
             "condition",
             "disk",
             "site-link",
@@ -100,6 +101,7 @@ public final class RiskMetrics {
             case "archive-gap" -> "archive-gap";
             case "drill-failed", "drill-overdue" -> "drill";
             case "page-damage" -> "pages";
+            case "member-differs" -> "hosts";
             case "site-link-broken" -> "site-link";
             case "site-fenced", "site-demoted", "two-writable-sites" -> "site-role";
             case "disk-filling", "writes-refused" -> "disk";

@@ -37,7 +37,7 @@ public record AffectedClusters(ClusterGateway gateway) {
                 && other.system().equals(cluster.system());
     }
 
-    private static boolean streamsFrom(ClusterState standby, ClusterState cluster) {
+    public static boolean streamsFrom(ClusterState standby, ClusterState cluster) {
         var addresses = Stream.concat(
                         cluster.instances().values().stream()
                                 .map(instance -> instance.spec().address()),

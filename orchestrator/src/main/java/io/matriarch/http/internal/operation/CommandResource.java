@@ -26,6 +26,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.host.HostRequest;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -151,7 +152,14 @@ public final class CommandResource {
 
     private static ClusterCommand switchover(Call call) {
         var body = Bodies.read(call.allowing(), SwitchoverRequest.class);
-        return new ClusterCommand.Switchover(candidate(body.candidate()));
+        var candidate = candidate(body.candidate());
+        return body.acceptDifferences().orElse(false)
+                ? new ClusterCommand.Host(
+                        candidate.orElseThrow(
+                                () -> Bodies.invalid("/candidate", "acceptDifferences needs a candidate")),
+                        new HostRequest.Promote(),
+                        false)
+                : new ClusterCommand.Switchover(candidate);
     }
 
     private static ClusterCommand failover(Call call) {

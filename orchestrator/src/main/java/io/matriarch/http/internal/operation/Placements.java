@@ -201,7 +201,8 @@ public final class Placements {
     }
 
     /** For one more instance. Fails with a {@link Rejection} outside the caller's scope, or if the host is taken. */
-    <T> CompletionStage<T> ofInstance(Caller caller, InstanceSpec instance, Supplier<CompletionStage<T>> command) {
+    public <T> CompletionStage<T> ofInstance(
+            Caller caller, InstanceSpec instance, Supplier<CompletionStage<T>> command) {
         return gateway.view(instance.id().cluster()).thenCompose(view -> {
             var settings = view.orElseThrow(
                             () -> Journal.noSuchCluster(instance.id().cluster()))

@@ -112,6 +112,7 @@ public record Route(
                 || template.equals("/v1/schedules")
                 || template.equals("/v1/branches")
                 || template.equals("/v1/sites")
+                || template.equals("/v1/hosts")
                 || (acts() && !template.startsWith("/v1/tokens"));
     }
 

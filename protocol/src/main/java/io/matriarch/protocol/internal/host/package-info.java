@@ -1,4 +1,4 @@
-/** Host names and the addresses that were recorded for them. It looks nothing up, and is no API. Open {@link HostNames} first. */
+/** What the journal and the agents know of hosts: their software, and their maintenance. Open {@link HostWork} first. */
 @NullMarked
 package io.matriarch.protocol.internal.host;
 

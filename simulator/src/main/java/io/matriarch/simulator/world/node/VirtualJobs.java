@@ -1,6 +1,7 @@
 package io.matriarch.simulator.world.node;
 
 import io.matriarch.protocol.internal.IntegrityReport;
+import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.JobStatus;
@@ -24,7 +25,8 @@ final class VirtualJobs {
                 orders.run().stream().map(job -> status(job, orders)).toList(),
                 orders.prepare().stream()
                         .map(job -> new Preparation(job.id(), Optional.empty(), Optional.empty()))
-                        .toList());
+                        .toList(),
+                Optional.of(Software.NONE));
     }
 
     private static JobStatus status(SideJob job, JobOrders orders) {

@@ -42,7 +42,7 @@ public final class CatalogGuard {
             WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = 'template1')""";
 
     /** Database 0 stands for shared catalogs. A lock that is only requested blocks a login too. */
-    static final String WITH_LOCKED_CATALOG = """
+    public static final String WITH_LOCKED_CATALOG = """
             SELECT DISTINCT d.datname FROM pg_locks l JOIN pg_database d ON l.database IN (0, d.oid)
             WHERE l.locktype = 'relation' AND l.relation < 16384 AND l.mode = 'AccessExclusiveLock'""";
 

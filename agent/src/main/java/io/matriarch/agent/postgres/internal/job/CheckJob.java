@@ -38,6 +38,7 @@ record CheckJob(JobRun run) {
                 host.sources().inspection().version().orElseThrow(() -> new IOException("there is no data directory")));
         var port = run.settings().cluster().port();
         awaitExtension();
+        var software = host.software().found();
         var lowered = new AtomicReference<>(List.<String>of());
         // Before 15, only a server without tablespaces can send a base backup to /dev/null.
         var canReadPages = programs.major() >= FIRST_WITH_BLACKHOLE
@@ -56,6 +57,9 @@ record CheckJob(JobRun run) {
                     () -> lowerPriority(sql, lowered));
         } finally {
             run.findings().stream().findFirst().ifPresent(host.damage()::note);
+        }
+        if (software.isPresent()) {
+            host.software().checked(software.get(), run.findings().isEmpty());
         }
         if (run.findings().isEmpty()
                 && (canReadPages

@@ -6,13 +6,24 @@ import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.backup.PageDamage;
 import io.matriarch.agent.postgres.internal.backup.RestoreSources;
+import io.matriarch.agent.postgres.internal.host.SoftwareSurvey;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import java.time.InstantSource;
 import java.util.List;
 
 /** What jobs need of their host. */
-public record JobHost(Home home, OsAccount account, Waiting waiting, InstantSource clock, RestoreSources sources) {
+public record JobHost(
+        Home home,
+        OsAccount account,
+        Waiting waiting,
+        InstantSource clock,
+        RestoreSources sources,
+        SoftwareSurvey software) {
+
+    public JobHost(Home home, OsAccount account, Waiting waiting, InstantSource clock, RestoreSources sources) {
+        this(home, account, waiting, clock, sources, new SoftwareSurvey(home, new ServerFiles(account), waiting));
+    }
 
     ServerFiles files() {
         return new ServerFiles(account);

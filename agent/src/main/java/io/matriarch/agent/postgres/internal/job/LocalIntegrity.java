@@ -8,6 +8,7 @@ import io.matriarch.agent.postgres.internal.backup.BackrestRepository;
 import io.matriarch.agent.postgres.internal.backup.BackupExpiry;
 import io.matriarch.agent.postgres.internal.backup.RestoreCheck;
 import io.matriarch.agent.postgres.internal.backup.RestoreSources;
+import io.matriarch.agent.postgres.internal.server.Delay;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.protocol.internal.IntegrityReport;
@@ -34,6 +35,8 @@ public final class LocalIntegrity implements IntegrityWork {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalIntegrity.class);
     private static final Duration INTERVAL = Duration.ofSeconds(3);
+    private static final Duration SURVEY_POLL = Duration.ofMillis(500);
+    private static final Duration NEW_DATABASES = Duration.ofSeconds(15);
     private static final Duration ARCHIVING = Duration.ofSeconds(15);
     private static final Duration LISTING = Duration.ofSeconds(30);
 
@@ -64,6 +67,7 @@ public final class LocalIntegrity implements IntegrityWork {
         jobs.resume(settings);
         var first = report(settings.get());
         listener.accept(first);
+        Thread.ofVirtual().name("software").start(() -> survey(settings, serverAnswers));
         Thread.ofVirtual().name("integrity").start(() -> {
             try (var sql = new Sql(
                     () -> Sql.Target.superuser(host.home(), settings.get()),
@@ -90,12 +94,35 @@ public final class LocalIntegrity implements IntegrityWork {
         });
     }
 
+    /** On a thread of its own, because it takes as long as there are databases. */
+    private void survey(Supplier<ServerSettings> settings, BooleanSupplier serverAnswers) {
+        var survey = host.software();
+        var due = host.waiting().deadline(Duration.ZERO);
+        while (!stopped) {
+            var before = survey.found();
+            if (!serverAnswers.getAsBoolean()) {
+                survey.interrupt();
+                due = host.waiting().deadline(Duration.ZERO);
+            } else if (due.hasPassed()) {
+                try (var sql = host.connect(settings.get())) {
+                    survey.advance(sql, settings.get());
+                }
+                due = host.waiting().deadline(survey.found().isPresent() ? NEW_DATABASES : INTERVAL);
+            }
+            if (!before.equals(survey.found())) {
+                changed.release();
+            }
+            Delay.sleep(host.waiting(), SURVEY_POLL);
+        }
+    }
+
     private IntegrityReport report(ServerSettings settings) {
         return new IntegrityReport(
                 host.damage().read(),
                 settings.cluster().around().backups().flatMap(_ -> watch.health()),
                 jobs.statuses(),
-                preparations.done());
+                preparations.done(),
+                host.software().found());
     }
 
     private void follow(JobOrders next, Supplier<ServerSettings> settings) {

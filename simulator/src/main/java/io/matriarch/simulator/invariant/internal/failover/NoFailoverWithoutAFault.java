@@ -143,6 +143,7 @@ public final class NoFailoverWithoutAFault implements Checker {
                     ClusterCommand.Maintain _,
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
+                    ClusterCommand.Host _,
                     ClusterCommand.WithoutTermination _,
                     ClusterCommand.Site _,
                     ClusterCommand.StartJob _,

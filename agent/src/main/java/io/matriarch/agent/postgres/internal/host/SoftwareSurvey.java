@@ -1,0 +1,168 @@
+package io.matriarch.agent.postgres.internal.host;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.catalog.CatalogGuard;
+import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.json.ProtocolJson;
+import io.matriarch.protocol.internal.host.Software;
+import io.matriarch.protocol.internal.host.SoftwareQuery;
+import io.matriarch.runtime.Deadline;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks every database for its {@link Software}: after each start of the server, for a new database, and regularly. */
+public final class SoftwareSurvey {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SoftwareSurvey.class);
+    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
+
+    /** With many databases, the pause is this many times as long as the survey. */
+    private static final int PAUSE_FACTOR = 200;
+
+    /** The SQLSTATEs of a locale that the host lacks: for libc, and for a build without ICU. */
+    private static final List<String> NO_LOCALE = List.of("22023", "0A000");
+
+    private final Home home;
+    private final ServerFiles files;
+    private final Waiting waiting;
+
+    /** The last answer of each database, which stands while that one cannot be asked. */
+    private final Map<String, List<String>> rows = new TreeMap<>();
+
+    private List<String> startedAt = List.of();
+    private Deadline due;
+    private volatile Optional<Software> found = Optional.empty();
+
+    public SoftwareSurvey(Home home, ServerFiles files, Waiting waiting) {
+        this.home = home;
+        this.files = files;
+        this.waiting = waiting;
+        due = waiting.deadline(Duration.ZERO);
+    }
+
+    /** Empty until each database has answered since the server's start. */
+    public Optional<Software> found() {
+        return found;
+    }
+
+    /** The server may be another one when it answers again. */
+    public void interrupt() {
+        found = Optional.empty();
+    }
+
+    /** Does what is due. One thread calls it. */
+    public void advance(Sql server, ServerSettings settings) {
+        try {
+            var started = server.values(ANSWER, "SELECT pg_postmaster_start_time()");
+            if (!started.equals(startedAt)) {
+                interrupt();
+                rows.clear();
+                startedAt = started;
+            }
+            var databases = server.values(ANSWER, SoftwareQuery.DATABASES);
+            rows.keySet().retainAll(new TreeSet<>(databases));
+            var asksAll = due.hasPassed();
+            var beganNanos = waiting.ticker().nanos();
+            for (var database : databases) {
+                // A login that waits for a locked catalog would keep its connection slot.
+                if ((asksAll || !rows.containsKey(database))
+                        && !server.values(ANSWER, CatalogGuard.WITH_LOCKED_CATALOG)
+                                .contains(database)) {
+                    ask(database, settings).ifPresent(answer -> rows.put(database, answer));
+                }
+            }
+            if (asksAll) {
+                due = waiting.deadline(INTERVAL.plusNanos(
+                        PAUSE_FACTOR * Math.min(waiting.ticker().nanos() - beganNanos, ANSWER.toNanos())));
+            }
+            if (found.isPresent() || rows.size() == databases.size()) {
+                var all =
+                        Software.of(rows.values().stream().flatMap(List::stream).toList());
+                found = Optional.of(new Software(all.collations(), all.missing(), isVerified(all)));
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot survey the databases: {}", e.getMessage());
+        }
+    }
+
+    /** Empty if the database has given no answer that says something of this host. */
+    private Optional<List<String>> ask(String database, ServerSettings settings) {
+        try (var sql = new Sql(() -> Sql.Target.catalogOf(home, settings, database), waiting.ticker())) {
+            return switch (sql.ask(ANSWER, connection -> rowsOf(connection, settings))) {
+                case Sql.Answer.Value<List<String>>(var answer) -> Optional.of(answer);
+                case Sql.Answer.Rejected<List<String>>(var state, var why)
+                when state.matches("22023|XX000|58P01|42501") -> {
+                    LOG.debug("cannot survey database {}: {}", database, why);
+                    yield Optional.of(List.of("missing|locale or a library of database " + database.replace('|', '_')));
+                }
+                case Sql.Answer.Rejected<List<String>> _,
+                        Sql.Answer.Unreachable<List<String>> _,
+                        Sql.Answer.TimedOut<List<String>> _ -> Optional.empty();
+            };
+        }
+    }
+
+    private static List<String> rowsOf(Connection connection, ServerSettings settings) throws SQLException {
+        var rows = new ArrayList<String>();
+        Sql.values(connection, "SET jit = off; SET statement_timeout = " + ANSWER.toMillis());
+        // The agent starts the server without those that are missing.
+        var declared = settings.cluster().parameters();
+        Sql.values(
+                connection,
+                "SET matriarch.declared_libraries = "
+                        + Quoting.literal(declared.getOrDefault("shared_preload_libraries", "") + ","
+                                + declared.getOrDefault("session_preload_libraries", "")));
+        for (var statement : Sql.values(connection, SoftwareQuery.STATEMENTS)) {
+            try {
+                rows.addAll(Sql.values(connection, statement));
+            } catch (SQLException e) {
+                if (!NO_LOCALE.contains(String.valueOf(e.getSQLState()))) {
+                    throw e;
+                }
+                rows.add(statement.substring(statement.lastIndexOf("missing|")));
+            }
+        }
+        return rows;
+    }
+
+    /** Notes what amcheck has found under the collations of {@code checked}. */
+    public void checked(Software checked, boolean isSound) throws IOException {
+        if (isSound) {
+            files.write(mark(), textOf(checked));
+        } else {
+            Files.deleteIfExists(mark());
+        }
+    }
+
+    private boolean isVerified(Software now) throws IOException {
+        return !now.collations().isEmpty()
+                && Files.exists(mark())
+                && Files.readString(mark()).equals(textOf(now));
+    }
+
+    /** It includes the versions in the catalog, so the verdict ends when indexes are rebuilt for another library. */
+    private static String textOf(Software software) {
+        return ProtocolJson.write(software.collations());
+    }
+
+    private Path mark() {
+        return home.directory().resolve("collations-verified");
+    }
+}

@@ -1,0 +1,195 @@
+package io.matriarch.cluster.internal.host;
+
+import io.matriarch.cluster.ClusterDecider;
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.common.OwnAccord;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.HostSoftwareChanged;
+import io.matriarch.protocol.event.HostWorkChanged;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.host.HostJob;
+import io.matriarch.protocol.internal.host.HostOrder;
+import io.matriarch.protocol.internal.host.HostRequest;
+import io.matriarch.protocol.internal.host.HostWork;
+import io.matriarch.protocol.internal.host.HostWork.Phase;
+import io.matriarch.protocol.internal.host.Software;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.OwnSettings;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** What a {@link HostRequest} leads to. */
+public record HostDecider(DecisionContext context, InstanceId instance) {
+
+    /** They describe the old machine, or name its member. */
+    private static final List<String> NOT_INHERITED =
+            List.of(NamedSetting.SSH_HOST.key(), NamedSetting.MEMBER_NAME.key());
+
+    /** The state as if the host of that instance were like the primary's. */
+    public static ClusterState consenting(ClusterState state, InstanceId id) {
+        return state.evolve(new HostSoftwareChanged(id, Software.NONE, Instant.EPOCH));
+    }
+
+    public Decision decide(HostRequest request) {
+        return switch (request) {
+            case HostRequest.Queue(var order) ->
+                busy().or(() -> obstacle(order)).orElseGet(() -> accepted(begun(order, Phase.QUEUED)));
+            case HostRequest.Replace replace -> busy().orElseGet(() -> replace(replace));
+            case HostRequest.Advance(var operation, var phase) -> at(operation, phase, this::advance);
+            case HostRequest.Wait(var operation, var phase, var why) ->
+                at(operation, phase, work -> accepted(work.heldUpBy(why)));
+            case HostRequest.Fail(var operation, var phase, var why) ->
+                at(
+                        operation,
+                        phase,
+                        work -> accepted(work.failed(why)
+                                .in(phase.keepsStopped() ? Phase.DRAINED : Phase.ENDED, context.now())));
+            case HostRequest.Undrain() -> undrain();
+            case HostRequest.Promote() ->
+                ClusterDecider.decide(
+                        consenting(context.state(), instance),
+                        new ClusterCommand.Switchover(Optional.of(instance)),
+                        context.seen(),
+                        context.now(),
+                        context.ids());
+        };
+    }
+
+    private Decision at(OperationId operation, Phase phase, Function<HostWork, Decision> step) {
+        return work().filter(
+                        work -> work.order().operation().equals(operation) && work.phase() == phase && !work.rests())
+                .map(step)
+                .orElseGet(() -> nothingToDo("the host of %s has left that phase"));
+    }
+
+    private Decision advance(HostWork work) {
+        var reboots = work.failure().isEmpty()
+                && work.order().job().filter(HostJob::reboot).isPresent();
+        return switch (work.phase()) {
+            case QUEUED -> obstacle(work.order()).orElseGet(() -> leave(work));
+            case DRAINED -> obstacle(work.order()).orElseGet(() -> accepted(work.in(Phase.PATCHING, context.now())));
+            case PATCHING -> accepted(work.in(reboots ? Phase.PATCHED : Phase.RETURNING, context.now()));
+            case PATCHED -> obstacle(work.order()).orElseGet(() -> accepted(work.in(Phase.REBOOTING, context.now())));
+            case REBOOTING -> accepted(work.in(Phase.RETURNING, context.now()));
+            case BUILDING, SWITCHING, LEAVING, STOPPING, RETURNING, ENDED ->
+                nothingToDo("the cluster of %s ends that phase by itself");
+        };
+    }
+
+    /** With consent, a primary that nothing can replace goes on serving. */
+    private Decision leave(HostWork work) {
+        if (!context.state().isLedBy(instance)) {
+            return accepted(work.in(Phase.LEAVING, context.now()));
+        }
+        if (need().isIrreplaceable()) {
+            return accepted(work.in(Phase.DRAINED, context.now()));
+        }
+        return after(new ClusterCommand.Switchover(Optional.empty()), work.in(Phase.SWITCHING, context.now()));
+    }
+
+    /** The successor restores what the cluster had, so the drain needs no consent. */
+    private Decision replace(HostRequest.Replace request) {
+        var old = need().member().spec();
+        var own = old.own()
+                .map(settings -> new OwnSettings(
+                        settings.parameters(),
+                        settings.access(),
+                        settings.accessToPooler(),
+                        settings.named().map(named -> {
+                            var kept = new TreeMap<>(named);
+                            NOT_INHERITED.forEach(kept::remove);
+                            return kept;
+                        })));
+        var spec = new InstanceSpec(
+                request.successor(),
+                request.address(),
+                old.role().mayLead() ? DeclaredRole.REPLICA : old.role(),
+                old.tags(),
+                own);
+        if (context.state().isLedBy(instance) && !context.seen().node(instance).isAttached()) {
+            return notReady("its primary %s is unreachable, so there is nothing to clone".formatted(instance));
+        }
+        return after(
+                new ClusterCommand.AddInstance(spec),
+                begun(
+                        new HostOrder(context.ids().next(), Optional.empty(), Optional.of(spec.id()), true),
+                        Phase.BUILDING));
+    }
+
+    private Decision undrain() {
+        return work().filter(work -> work.phase() == Phase.DRAINED && work.rests())
+                .map(work -> accepted(begun(
+                        new HostOrder(context.ids().next(), Optional.empty(), Optional.empty(), false),
+                        Phase.RETURNING)))
+                .or(this::busy)
+                .orElseGet(() -> nothingToDo("the host of %s is not drained"));
+    }
+
+    private Decision after(ClusterCommand command, HostWork next) {
+        var decision = OwnAccord.decide(
+                context.state(),
+                command,
+                "the host of %s is drained".formatted(instance),
+                context.seen(),
+                context.now(),
+                context.ids());
+        return decision instanceof Decision.Accepted(var _, var events)
+                ? new Decision.Accepted(
+                        Optional.of(next.order().operation()),
+                        Stream.concat(events.stream(), Stream.of(new HostWorkChanged(instance, next, context.now())))
+                                .toList())
+                : decision;
+    }
+
+    private Optional<Decision> obstacle(HostOrder order) {
+        if (context.state().leader().isEmpty()) {
+            return Optional.of(notReady("it has no leader yet"));
+        }
+        if (context.state().majorUpgrade().isPresent()) {
+            return Optional.of(notReady("its major upgrade has not ended"));
+        }
+        return need().obstacle().filter(_ -> !order.force()).map(this::notReady);
+    }
+
+    private Optional<Decision> busy() {
+        return work().filter(work -> work.phase() != Phase.ENDED)
+                .map(work -> new Decision.Refused(new Refusal.Busy(
+                        "the %s of %s".formatted(work.order().kind().replace('-', ' '), instance),
+                        work.order().operation())));
+    }
+
+    private HostWork begun(HostOrder order, Phase phase) {
+        return new HostWork(order, phase, context.now(), Optional.empty(), Optional.empty());
+    }
+
+    private HostNeed need() {
+        return new HostNeed(context, context.state().instance(instance).orElseThrow());
+    }
+
+    private Optional<HostWork> work() {
+        return need().member().hostOrNone().work();
+    }
+
+    private Decision accepted(HostWork next) {
+        return new Decision.Accepted(
+                Optional.of(next.order().operation()), List.of(new HostWorkChanged(instance, next, context.now())));
+    }
+
+    private Decision notReady(String why) {
+        return new Decision.Refused(new Refusal.NotReady(context.state().name(), why));
+    }
+
+    private Decision nothingToDo(String format) {
+        return new Decision.Refused(new Refusal.NothingToDo(format.formatted(instance)));
+    }
+}

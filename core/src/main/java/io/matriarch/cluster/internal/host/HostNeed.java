@@ -1,0 +1,91 @@
+package io.matriarch.cluster.internal.host;
+
+import io.matriarch.cluster.Streaming;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.cluster.Zones;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Whether a cluster can do without the host of {@code member} now. */
+record HostNeed(DecisionContext context, InstanceState member) {
+
+    /** Empty if it can. */
+    Optional<String> obstacle() {
+        var state = context.state();
+        if (!ClusterCondition.isCalm(state)) {
+            return Optional.of(state.name() + " has no healthy primary");
+        }
+        if (!member.integrityOrNone().jobs().isEmpty()) {
+            return Optional.of(member.id() + " has a check, a drill or a branch");
+        }
+        var standbys = new ArrayList<>(context.members(this::staysAndStreams));
+        var primary = state.leader().orElseThrow().instance();
+        if (primary.equals(member.id())) {
+            var successor = standbys.stream().filter(this::isSound).findFirst();
+            if (successor.isEmpty()) {
+                return Optional.of("no standby can take over from " + member.id());
+            }
+            primary = successor.get();
+            standbys.remove(primary);
+        }
+        if (state.isQuorum() && member.spec().mayAcknowledge() && !areEnough(primary, standbys)) {
+            return Optional.of("without %s, commits of %s would %s"
+                    .formatted(
+                            member.id(),
+                            state.name(),
+                            SyncPolicy.of(state.settings()).strict() ? "wait" : "have too few copies"));
+        }
+        return Optional.of("without %s, %s could not fail over".formatted(member.id(), state.name()))
+                .filter(_ -> member.spec().mayLead() && standbys.stream().noneMatch(this::isSound));
+    }
+
+    /** Whether the primary may still wait for it, or a failover may need its WAL. */
+    boolean isSynchronous() {
+        var state = context.state();
+        return state.isQuorum()
+                && (state.standbys().standbys().contains(member.id())
+                        || state.leader()
+                                .flatMap(leader -> context.seen().standbysOf(leader.epoch()))
+                                .filter(stored -> stored.record().inForce().equals(List.of(state.standbys())))
+                                .isEmpty());
+    }
+
+    /** Whether its cluster declares no other member that could be primary. */
+    boolean isIrreplaceable() {
+        return context.state().instances().values().stream()
+                .noneMatch(
+                        other -> !other.id().equals(member.id()) && other.spec().mayLead());
+    }
+
+    private boolean areEnough(InstanceId primary, List<InstanceId> standbys) {
+        var state = context.state();
+        var able = standbys.stream()
+                .filter(id -> state.instance(id).orElseThrow().spec().mayAcknowledge())
+                .toList();
+        return state.standbysOf(Zones.of(state).synchronousFor(primary, able)).count(able) > 0;
+    }
+
+    private boolean staysAndStreams(InstanceId id) {
+        var other = context.state().instance(id).orElseThrow();
+        return !id.equals(member.id())
+                && other.membership() == Membership.JOINED
+                && other.task().isEmpty()
+                && !other.hostOrNone().phase().isOutOfService()
+                && Streaming.isConfirmed(context.state(), context.seen(), id);
+    }
+
+    private boolean isSound(InstanceId id) {
+        var node = context.seen().node(id);
+        return Standing.of(context.state(), id).asSynchronous().mayLead()
+                && node.storage().damage().isEmpty()
+                && node.word().filter(AgentReport::couldNotLead).isEmpty();
+    }
+}

@@ -1,0 +1,258 @@
+package io.matriarch.cluster.internal.host;
+
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation;
+import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.cluster.internal.common.LostHosts;
+import io.matriarch.cluster.internal.common.OwnAccord;
+import io.matriarch.cluster.internal.common.StandbyCondition;
+import io.matriarch.cluster.internal.drain.Drain;
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.HostSoftwareChanged;
+import io.matriarch.protocol.event.HostWorkChanged;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.IntegrityReport;
+import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.host.HostWork;
+import io.matriarch.protocol.internal.host.HostWork.Phase;
+import io.matriarch.protocol.internal.host.Software;
+import io.matriarch.protocol.internal.host.Standing;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The steps of {@code work} that its cluster takes by itself. It asks for none during a leader change. */
+public record HostProgress(DecisionContext context, InstanceState member, HostWork work) {
+
+    /** What a standby may have left to replay when it returns to service. */
+    private static final long CAUGHT_UP_BYTES = 16L << 20;
+
+    /** For the proxies' health checks to notice, and with consent for the synchronous set to change if it can. */
+    private static final Duration FOR_PROXIES = Duration.ofSeconds(3);
+
+    /** Comes before all other decisions, which rest on it. */
+    public static Optional<ClusterEvent> software(ClusterState state, Observations seen, Instant now) {
+        for (var member : state.instances().values()) {
+            var found = seen.node(member.id()).word().flatMap(report -> unrecorded(member, report));
+            if (found.isPresent()) {
+                return Optional.of(new HostSoftwareChanged(member.id(), found.get(), now));
+            }
+        }
+        return Optional.empty();
+    }
+
+    public static Optional<Software> unrecorded(InstanceState member, AgentReport report) {
+        return report.storage()
+                .flatMap(StorageReport::integrity)
+                .flatMap(IntegrityReport::software)
+                .filter(found -> !found.equals(member.hostOrNone().software()));
+    }
+
+    public static List<ClusterEvent> events(DecisionContext context) {
+        return in(context)
+                .map(HostProgress::next)
+                .filter(events -> !events.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    static Stream<HostProgress> in(DecisionContext context) {
+        return context.state().instances().values().stream()
+                .filter(member -> member.hostOrNone().phase() != Phase.ENDED)
+                .map(member -> new HostProgress(
+                        context, member, member.hostOrNone().work().orElseThrow()));
+    }
+
+    /** Of the clients, once nothing else is left to wait for. */
+    public static Optional<Drain> drain(DecisionContext context, InstanceState member) {
+        return member.hostOrNone()
+                .work()
+                .filter(work -> work.phase() == Phase.LEAVING
+                        && !context.state().isLedBy(member.id())
+                        && new HostProgress(context, member, work).whyNeeded().isEmpty())
+                .map(work -> new Drain(
+                        context,
+                        new OperationId(
+                                work.order().operation() + "-" + member.id().seq()),
+                        member.id()));
+    }
+
+    private List<ClusterEvent> next() {
+        var leads = context.state().isLedBy(member.id());
+        if (leads
+                && work.phase().isWithin(Phase.SWITCHING, Phase.REBOOTING)
+                && !new HostNeed(context, member).isIrreplaceable()) {
+            return to(
+                    work.failed(
+                            work.phase() == Phase.SWITCHING
+                                    ? "the switchover was aborted"
+                                    : "it was promoted as the last resort"),
+                    Phase.ENDED);
+        }
+        if (failsAtDeadline() && !context.now().isBefore(deadline())) {
+            var why = work.obstacle()
+                    .or(() -> whyNeeded().filter(_ -> work.phase() == Phase.LEAVING))
+                    .orElse("it has waited in vain for " + waitsFor());
+            return to(work.failed(why), Phase.RETURNING);
+        }
+        return switch (work.phase()) {
+            case BUILDING ->
+                successor()
+                        .map(other -> whenReady(other, Phase.QUEUED))
+                        .orElseGet(() -> to(work.failed("its successor was removed"), Phase.ENDED));
+            case SWITCHING -> to(work, Phase.LEAVING);
+            case LEAVING ->
+                drain(context, member)
+                        .map(clients -> context.isLost(member.id())
+                                ? to(work, Phase.STOPPING)
+                                : clients.then(to(work, Phase.STOPPING), _ -> List.of()))
+                        .orElse(List.of());
+            case STOPPING -> hasStopped() ? to(work, Phase.DRAINED) : List.of();
+            case DRAINED ->
+                successor()
+                        .filter(other -> !work.rests() && isReady(other))
+                        .map(_ -> removal())
+                        .orElse(List.of());
+            case RETURNING -> whenReady(member, Phase.ENDED);
+            case QUEUED, PATCHING, PATCHED, REBOOTING, ENDED -> List.of();
+        };
+    }
+
+    private Optional<String> whyNeeded() {
+        var need = new HostNeed(context, member);
+        if (!context.hasLasted(work.since(), FOR_PROXIES)) {
+            return Optional.of("the proxies may still send it readers");
+        }
+        if (successor().filter(other -> !isReady(other)).isPresent()) {
+            return Optional.of("its successor does not stream");
+        }
+        var staysSynchronous =
+                work.order().force() && context.state().standbys().standbys().contains(member.id());
+        return need.obstacle()
+                .filter(_ -> !work.order().force())
+                .or(() -> Optional.of("it has not left the synchronous set")
+                        .filter(_ -> need.isSynchronous() && !staysSynchronous));
+    }
+
+    private boolean hasStopped() {
+        var node = context.seen().node(member.id());
+        return node.word().isPresent()
+                ? LostHosts.isAtRest(node)
+                : work.order().job().isEmpty() && context.isLost(member.id());
+    }
+
+    /** Its data stay on the host. */
+    private List<ClusterEvent> removal() {
+        return OwnAccord.decide(
+                                context.state(),
+                                new ClusterCommand.RemoveInstance(member.id(), false),
+                                "its host is replaced",
+                                context.seen(),
+                                context.now(),
+                                context.ids())
+                        instanceof Decision.Accepted(var _, var events)
+                ? events
+                : List.of();
+    }
+
+    private List<ClusterEvent> whenReady(InstanceState ready, Phase next) {
+        if (!isReady(ready)) {
+            return List.of();
+        }
+        var differences = new Standing(context.state(), ready).differences();
+        return differences.isEmpty()
+                ? to(work, next)
+                : to(work.failed(ready.id() + " " + String.join("; ", differences)), Phase.ENDED);
+    }
+
+    /** Whether it streams, has caught up, has its slots, and has reported its software. */
+    private boolean isReady(InstanceState one) {
+        var state = context.state();
+        var node = context.seen().node(one.id());
+        if (!ClusterCondition.isCalm(state)
+                || node.word().isEmpty()
+                || node.storage().integrityOrNone().software().isEmpty()) {
+            return false;
+        }
+        if (state.isLedBy(one.id())) {
+            return true;
+        }
+        var server = node.postgres().orElseThrow();
+        var primary =
+                context.seen().node(state.leader().orElseThrow().instance()).postgres();
+        return one.membership() == Membership.JOINED
+                && StandbyCondition.isInPlace(state, context.seen(), one)
+                && (!one.spec().mayLead()
+                        || StandbyCondition.delay(state, one).isPresent()
+                        || primary.filter(other -> server.userSlots()
+                                        .lacking(other.userSlots())
+                                        .isEmpty())
+                                .flatMap(PostgresReport::position)
+                                .flatMap(end -> server.replayed().map(end::bytesAheadOf))
+                                .filter(lag -> lag <= CAUGHT_UP_BYTES)
+                                .isPresent());
+    }
+
+    private Optional<InstanceState> successor() {
+        return work.order().successor().flatMap(context.state()::instance);
+    }
+
+    String waitsFor() {
+        return switch (work.phase()) {
+            case BUILDING -> work.order().successor().orElseThrow() + " to stream";
+            case QUEUED -> "the turn of " + member.id();
+            case SWITCHING -> "the switchover";
+            case LEAVING -> member.id() + " to leave the synchronous set, and for its readers";
+            case STOPPING -> member.id() + " to stop";
+            case DRAINED, PATCHED, ENDED ->
+                work.rests()
+                        ? "`matriarch host undrain %s`".formatted(member.spec().address())
+                        : "the next step on " + member.spec().address();
+            case PATCHING -> "the command on " + member.spec().address();
+            case REBOOTING -> member.spec().address() + " to boot";
+            case RETURNING -> member.id() + " to stream, catch up and have its slots";
+        };
+    }
+
+    boolean failsAtDeadline() {
+        return !work.rests() && work.phase().isWithin(Phase.LEAVING, Phase.REBOOTING) && work.phase() != Phase.PATCHING;
+    }
+
+    Instant deadline() {
+        return context.deadline(
+                work.since(),
+                switch (work.phase()) {
+                    case BUILDING, QUEUED, ENDED -> Duration.ofHours(12);
+                    case LEAVING -> Duration.ofMinutes(3);
+                    case DRAINED, PATCHED -> work.rests() ? Duration.ofDays(1) : Duration.ofMinutes(1);
+                    case SWITCHING, STOPPING, REBOOTING, RETURNING -> Duration.ofMinutes(30);
+                    case PATCHING -> Duration.ofHours(1);
+                });
+    }
+
+    /** Only force interrupts the wait for a command or a boot. */
+    List<ClusterEvent> aborted(boolean force) {
+        var failed = work.failed(Operation.Ending.BY_OPERATOR);
+        return to(
+                failed,
+                switch (work.phase()) {
+                    case BUILDING, QUEUED, SWITCHING, RETURNING, ENDED -> Phase.ENDED;
+                    case LEAVING, STOPPING, DRAINED, PATCHED -> Phase.RETURNING;
+                    case PATCHING, REBOOTING -> force ? Phase.ENDED : work.phase();
+                });
+    }
+
+    private List<ClusterEvent> to(HostWork next, Phase phase) {
+        return List.of(new HostWorkChanged(member.id(), next.in(phase, context.now()), context.now()));
+    }
+}

@@ -1,0 +1,10 @@
+package io.matriarch.fleet.internal.host;
+
+import java.util.concurrent.Semaphore;
+
+/**
+ * What the API and the coordinator need beside the clusters.
+ *
+ * @param news released when an operator has ordered something
+ */
+public record HostAccess(HostPrograms programs, EtcdVoters etcds, Semaphore news) {}

@@ -1,0 +1,28 @@
+package io.matriarch.fleet.internal.host;
+
+import io.matriarch.cluster.internal.host.FleetHost;
+import io.matriarch.protocol.id.OperationId;
+
+/** Runs the maintenance program of hosts. Calls block for a limited time. */
+public interface HostPrograms {
+
+    enum Action {
+        CHECK,
+        COMMAND,
+        UPGRADE,
+        REBOOT
+    }
+
+    sealed interface Result {
+        record Done() implements Result {}
+
+        record Running() implements Result {}
+
+        record Failed(String why) implements Result {}
+
+        record Unknown(String why) implements Result {}
+    }
+
+    /** Each action runs once for an operation, however often this is called. */
+    Result run(FleetHost host, OperationId operation, Action action);
+}

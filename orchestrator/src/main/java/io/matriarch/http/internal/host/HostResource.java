@@ -1,0 +1,265 @@
+package io.matriarch.http.internal.host;
+
+import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.internal.host.FleetHost;
+import io.matriarch.cluster.internal.host.Waves;
+import io.matriarch.fleet.internal.host.HostAccess;
+import io.matriarch.fleet.internal.host.HostPrograms;
+import io.matriarch.http.internal.operation.CommandResource;
+import io.matriarch.http.internal.operation.Placements;
+import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Bodies;
+import io.matriarch.http.internal.route.Call;
+import io.matriarch.http.internal.route.Contract;
+import io.matriarch.http.internal.route.Fault;
+import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.Rejection;
+import io.matriarch.http.internal.route.Route;
+import io.matriarch.http.wire.internal.HostRequests;
+import io.matriarch.http.wire.internal.HostsBody;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.host.HostJob;
+import io.matriarch.protocol.internal.host.HostOrder;
+import io.matriarch.protocol.internal.host.HostRequest;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+
+/** Lists, drains, maintains and replaces hosts. A command only queues the work in the hosts' clusters. */
+public record HostResource(
+        ClusterGateway gateway, Optional<HostAccess> access, Placements placements, Journal journal, IdGenerator ids) {
+
+    private static final int CHECKS_AT_ONCE = 64;
+
+    public List<Route> routes() {
+        return List.of(
+                Route.get("/v1/hosts", with((_, fleet) -> fleet.body(Optional.empty(), fleet.visible(), List.of())))
+                        .checkingScope()
+                        .as(contract("List the hosts, with the progress of their maintenance.")),
+                Route.post("/v1/hosts/drain", with(this::drain))
+                        .checkingScope()
+                        .requiring(ApiRole.OPERATOR)
+                        .as(contract(
+                                        "Move the primary, readers and etcd's leadership off a host, and stop its instance.")
+                                .reading(HostRequests.Drain.class, "{\"host\":\"pg-test-2\"}")),
+                Route.post("/v1/hosts/undrain", with(this::undrain))
+                        .checkingScope()
+                        .requiring(ApiRole.OPERATOR)
+                        .as(contract("Return a drained host to service.")
+                                .reading(HostRequests.Undrain.class, "{\"host\":\"pg-test-2\"}")),
+                Route.post("/v1/hosts/maintain", with(this::maintain))
+                        .checkingScope()
+                        .as(contract("Drain, patch, reboot and return hosts in waves.")
+                                .reading(HostRequests.Maintain.class, "{\"cluster\":\"pg-test\",\"reboot\":true}")),
+                Route.post("/v1/hosts/replace", with(this::replace))
+                        .checkingScope()
+                        .as(contract("Build a member on a prepared host, then remove the member of the old host.")
+                                .reading(
+                                        HostRequests.Replace.class,
+                                        "{\"host\":\"pg-test-2\",\"address\":\"10.0.0.9\"}")));
+    }
+
+    private static Contract contract(String summary) {
+        return Contract.of(summary).returning(HostsBody.class, "The hosts.");
+    }
+
+    /** {@code work} may block. */
+    private Route.Handler with(BiFunction<Call, Fleet, HostsBody> work) {
+        return call -> gateway.all()
+                .thenCompose(views -> journal.async(() -> {
+                    var states = views.stream().map(ClusterView::state).toList();
+                    var etcds = access.map(hosts -> hosts.etcds().of(states)).orElse(List.of());
+                    return Answers.json(
+                            200,
+                            work.apply(call.allowing(), new Fleet(call.caller(), states, FleetHost.of(states), etcds)));
+                }));
+    }
+
+    private HostsBody drain(Call call, Fleet fleet) {
+        var body = Bodies.read(call, HostRequests.Drain.class);
+        var order = new HostOrder(
+                ids.next(), Optional.empty(), Optional.empty(), body.force().orElse(false));
+        return queue(
+                call,
+                fleet,
+                List.of(fleet.named(body.host())),
+                order,
+                body.dryRun().orElse(false));
+    }
+
+    private HostsBody undrain(Call call, Fleet fleet) {
+        var host = fleet.named(Bodies.read(call, HostRequests.Undrain.class).host());
+        fleet.requireScope(host);
+        return send(call, fleet, List.of(host), new HostRequest.Undrain(), false, List.of());
+    }
+
+    private HostsBody maintain(Call call, Fleet fleet) {
+        var body = Bodies.read(call, HostRequests.Maintain.class);
+        var named = body.hosts()
+                .map(names ->
+                        names.stream().map(fleet::named).map(FleetHost::id).toList());
+        var hosts = fleet.visible().stream()
+                .filter(host -> named.map(some -> some.contains(host.id())).orElse(true)
+                        && body.cluster()
+                                .map(host.cluster().name().value()::equals)
+                                .orElse(true))
+                .toList();
+        if (hosts.isEmpty()
+                || named.filter(some -> some.stream().distinct().count() > hosts.size())
+                        .isPresent()) {
+            throw new Rejection(
+                    Fault.NO_SUCH_RESOURCE,
+                    "no host is selected, or one is not in the given cluster; see `matriarch host list`");
+        }
+        var job =
+                new HostJob(body.upgradePackages().orElse(false), body.reboot().orElse(false));
+        return queue(
+                call,
+                fleet,
+                hosts,
+                new HostOrder(
+                        ids.next(),
+                        Optional.of(job),
+                        Optional.empty(),
+                        body.force().orElse(false)),
+                body.dryRun().orElse(false));
+    }
+
+    /** Checks every host before it queues any. */
+    private HostsBody queue(Call call, Fleet fleet, List<FleetHost> hosts, HostOrder order, boolean dryRun) {
+        hosts.forEach(fleet::requireScope);
+        var waves = new Waves(fleet.hosts(), fleet.etcds());
+        var risks = hosts.stream()
+                .gather(Gatherers.mapConcurrent(CHECKS_AT_ONCE, host -> check(call, host, order, waves)))
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+        if (!order.force() && !risks.isEmpty()) {
+            throw new Rejection(Fault.NOT_READY, String.join("; ", risks) + "; --force accepts that");
+        }
+        return send(call, fleet, hosts, new HostRequest.Queue(order), dryRun, risks);
+    }
+
+    /** Returns the obstacles to which one can consent, and fails for all others. */
+    private List<String> check(Call call, FleetHost host, HostOrder order, Waves waves) {
+        Function<Boolean, CommandAnswer> preview = force -> ask(
+                call,
+                host,
+                new HostRequest.Queue(new HostOrder(order.operation(), order.job(), order.successor(), force)),
+                true);
+        requireAccepted(preview.apply(true));
+        access.filter(_ -> order.job().isPresent()).ifPresent(hosts -> {
+            switch (hosts.programs().run(host, order.operation(), HostPrograms.Action.CHECK)) {
+                case HostPrograms.Result.Done _, HostPrograms.Result.Running _ -> {}
+                case HostPrograms.Result.Failed(var why) ->
+                    throw new Rejection(Fault.NOT_READY, host.address() + ": " + why);
+                case HostPrograms.Result.Unknown(var why) ->
+                    throw new Rejection(Fault.NOT_READY, host.address() + " is unreachable: " + why);
+            }
+        });
+        var risks = new ArrayList<String>();
+        if (preview.apply(false) instanceof CommandAnswer.Refused(Refusal.NotReady(var _, var why))) {
+            risks.add(why);
+        }
+        waves.obstacle(host).ifPresent(risks::add);
+        return risks;
+    }
+
+    private HostsBody replace(Call call, Fleet fleet) {
+        var body = Bodies.read(call, HostRequests.Replace.class);
+        var old = fleet.named(body.host());
+        fleet.requireScope(old);
+        var address = CommandResource.checked(
+                "/address",
+                placements
+                        .resolved("/address", List.of(body.address()))
+                        .toCompletableFuture()
+                        .join()
+                        .getFirst(),
+                NodeAddress::new);
+        if (!address.isOfOneMachine()) {
+            throw Bodies.invalid("/address", "expected the unicast address of a host, not " + address);
+        }
+        var cluster = old.cluster();
+        var successor = cluster.name()
+                .instance(cluster.instances().keySet().stream()
+                                .mapToInt(InstanceId::seq)
+                                .max()
+                                .orElseThrow()
+                        + 1);
+        var warnings = cluster
+                .settings()
+                .around()
+                .backups()
+                .filter(backups -> !backups.isRemote())
+                .map(_ -> "backups on the disks of %s are out of reach once %s is removed"
+                        .formatted(old.address(), old.id()))
+                .stream()
+                .toList();
+        return placements
+                .ofInstance(
+                        call.caller(),
+                        new InstanceSpec(successor, address, DeclaredRole.REPLICA),
+                        () -> journal.async(() -> send(
+                                call,
+                                fleet,
+                                List.of(old),
+                                new HostRequest.Replace(successor, address),
+                                body.dryRun().orElse(false),
+                                warnings)))
+                .toCompletableFuture()
+                .join();
+    }
+
+    /** Answers with the hosts as the request leaves them, or would. */
+    private HostsBody send(
+            Call call, Fleet fleet, List<FleetHost> hosts, HostRequest request, boolean dryRun, List<String> warnings) {
+        var changed = new ArrayList<FleetHost>();
+        var operation = Optional.<OperationId>empty();
+        for (var host : hosts) {
+            var answer = ask(call, host, request, dryRun);
+            if (answer instanceof CommandAnswer.Refused(var refusal) && operation.isPresent()) {
+                throw new Rejection(
+                        Fault.of(refusal),
+                        "%s; %d hosts are queued already, which `matriarch host abort` ends"
+                                .formatted(refusal.sentence(), changed.size()));
+            }
+            var accepted = requireAccepted(answer);
+            var state = host.cluster();
+            for (var recorded : accepted.events()) {
+                state = state.evolve(recorded.event());
+            }
+            changed.add(new FleetHost(state, state.instance(host.id()).orElseThrow()));
+            operation = accepted.operation();
+        }
+        access.ifPresent(coordinator -> coordinator.news().release());
+        return fleet.body(operation, changed, warnings);
+    }
+
+    private CommandAnswer ask(Call call, FleetHost host, HostRequest request, boolean dryRun) {
+        return gateway.execute(
+                        host.cluster().name(), new ClusterCommand.Host(host.id(), request, dryRun), call.attribution())
+                .toCompletableFuture()
+                .join();
+    }
+
+    private static CommandAnswer.Accepted requireAccepted(CommandAnswer answer) {
+        return switch (answer) {
+            case CommandAnswer.Accepted accepted -> accepted;
+            case CommandAnswer.Refused(var refusal) -> throw new Rejection(Fault.of(refusal), refusal.sentence());
+        };
+    }
+}

@@ -1,0 +1,46 @@
+package io.matriarch.ssh;
+
+import io.matriarch.cluster.internal.host.FleetHost;
+import io.matriarch.failover.Timings;
+import io.matriarch.fleet.internal.host.HostPrograms;
+import io.matriarch.node.NodeProfile;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.host.Standing;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+
+/** Runs {@code maintain.sh} in a session of its own. */
+record SshHostPrograms(SshConnector connector, AgentInstallation installation) implements HostPrograms {
+
+    private static final String SCRIPT = RemoteScript.read("maintain.sh");
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    @Override
+    public HostPrograms.Result run(FleetHost host, OperationId operation, HostPrograms.Action action) {
+        var settings = host.cluster().settingsOf(host.id());
+        var profile = new NodeProfile(
+                host.id(),
+                host.member().spec().address(),
+                settings,
+                Standing.members(host.cluster()),
+                Timings.of(settings).lease());
+        var arguments = List.of(
+                AgentHost.home(installation, host.id()),
+                operation.value(),
+                action.name().toLowerCase(Locale.ROOT));
+        try (var session = connector.connectAside(profile)) {
+            var answer = session.feed(SCRIPT, arguments, new byte[0], TIMEOUT);
+            if (!answer.succeeded()) {
+                return new HostPrograms.Result.Unknown(answer.complaint());
+            }
+            return answer.says("done")
+                    ? new HostPrograms.Result.Done()
+                    : answer.value("failed")
+                            .<HostPrograms.Result>map(HostPrograms.Result.Failed::new)
+                            .orElseGet(HostPrograms.Result.Running::new);
+        } catch (SshFailure failure) {
+            return new HostPrograms.Result.Unknown(failure.why());
+        }
+    }
+}

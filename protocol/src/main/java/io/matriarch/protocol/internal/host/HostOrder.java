@@ -1,0 +1,21 @@
+package io.matriarch.protocol.internal.host;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import java.util.Optional;
+
+/**
+ * What an operator wants done with a host. With neither a job nor a successor, it stays drained.
+ *
+ * @param operation the same for all hosts of one command, in all their clusters
+ * @param successor the member that replaces this host's
+ * @param force consent to commits that wait, a cluster without failover, and an etcd without its majority
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record HostOrder(OperationId operation, Optional<HostJob> job, Optional<InstanceId> successor, boolean force) {
+
+    public String kind() {
+        return job.isPresent() ? "host-maintenance" : successor.isPresent() ? "host-replacement" : "host-drain";
+    }
+}

@@ -1,0 +1,99 @@
+package io.matriarch.protocol.internal.host;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * What a server's databases need of its host, as that server finds it.
+ *
+ * @param collations those in use that a library implements, by provider and locale
+ * @param missing the extensions, libraries and locales in use that the host lacks
+ * @param verified whether amcheck has found this server's indexes in order under these collations
+ */
+public record Software(SortedMap<String, Collation> collations, List<String> missing, boolean verified) {
+
+    public static final Software NONE = new Software(new TreeMap<>(), List.of(), false);
+
+    /** Of each kind, so that reports and the state stay small. */
+    private static final int MOST = 64;
+
+    /**
+     * @param version of the library; empty where it has none
+     * @param order a hash of a sorted sample
+     * @param builtWith another version, if the catalog says that indexes were built with it
+     */
+    @JsonInclude(JsonInclude.Include.NON_ABSENT)
+    public record Collation(String version, String order, Optional<String> builtWith) {}
+
+    public Software {
+        collations = Collections.unmodifiableSortedMap(new TreeMap<>(collations));
+        missing = List.copyOf(missing);
+    }
+
+    /** From the rows of {@link SoftwareQuery} in all databases. */
+    public static Software of(Collection<String> rows) {
+        var collations = new TreeMap<String, Collation>();
+        var missing = new ArrayList<String>();
+        for (var row : new TreeSet<>(rows)) {
+            var fields = row.split("\\|", -1);
+            if (fields.length == 2 && fields[0].equals("missing") && missing.size() < MOST) {
+                missing.add(fields[1]);
+            } else if (fields.length == 5 && fields[0].equals("collation") && collations.size() < MOST) {
+                var builtWith =
+                        Optional.of(fields[3]).filter(recorded -> !recorded.isEmpty() && !recorded.equals(fields[2]));
+                collations.merge(
+                        fields[1],
+                        new Collation(fields[2], fields[4], builtWith),
+                        (one, other) -> one.builtWith().isPresent() ? one : other);
+            }
+        }
+        return new Software(collations, missing, false);
+    }
+
+    /** A new version may or may not sort differently, and a sample can miss that. So it counts as different until amcheck has decided. */
+    public List<String> ordersUnlike(Software primary) {
+        var found = new ArrayList<String>();
+        collations.forEach((name, own) -> {
+            var theirs = primary.collations.getOrDefault(name, own);
+            var versions = own.version().equals(theirs.version())
+                    ? ""
+                    : " (version %s, not %s)".formatted(own.version(), theirs.version());
+            if (!own.order().equals(theirs.order())) {
+                found.add("sorts differently in the collation " + name + versions);
+            } else if (!versions.isEmpty() && !verified) {
+                found.add("may sort differently in the collation " + name + versions);
+            }
+        });
+        return found;
+    }
+
+    /** All differences, each as a predicate for the member's name. */
+    public List<String> unlike(Software primary) {
+        return Stream.concat(
+                        ordersUnlike(primary).stream(),
+                        missing.stream()
+                                .filter(what -> !primary.missing.contains(what))
+                                .map("lacks the %s"::formatted))
+                .toList();
+    }
+
+    /** The same against its own catalog, for data that come from a backup, another site or an earlier operating system. */
+    public List<String> unlikeItsData() {
+        var found = new ArrayList<String>();
+        collations.forEach((name, own) -> own.builtWith()
+                .filter(_ -> !verified)
+                .ifPresent(
+                        recorded -> found.add("has version %s of the collation %s, and indexes that were built with %s"
+                                .formatted(own.version(), name, recorded))));
+        found.addAll(unlike(NONE));
+        return found;
+    }
+}

@@ -1,0 +1,93 @@
+package io.matriarch.protocol.internal.host;
+
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
+import java.util.List;
+import java.util.Optional;
+
+/** What the host of a member allows it to do, by the journal alone (docs/adr/0056-hosts-are-state-of-their-clusters.md). */
+public record Standing(ClusterState state, InstanceState member) {
+
+    public static Standing of(ClusterState state, InstanceId id) {
+        return new Standing(state, state.instance(id).orElseThrow());
+    }
+
+    /** The members as their agents are told of them. */
+    public static List<Member> members(ClusterState state) {
+        return state.instances().values().stream()
+                .map(member -> Member.of(member.spec()).with(new Standing(state, member).status()))
+                .toList();
+    }
+
+    /** How a standby's host differs from the leader's. */
+    public List<String> differences() {
+        return member.host().isEmpty() ? List.of() : software().unlike(ofLeader());
+    }
+
+    /** The same for a standby; for the leader, how its host differs from what its data need. */
+    public Optional<String> finding() {
+        return (state.isLedBy(member.id()) ? software().unlikeItsData() : differences())
+                .stream().reduce("%s; %s"::formatted);
+    }
+
+    public boolean sortsDifferently() {
+        return member.host().isPresent() && !software().ordersUnlike(ofLeader()).isEmpty();
+    }
+
+    /** Why it is promoted only where no other can be. */
+    public Optional<String> drawback() {
+        return differences().stream()
+                .findFirst()
+                .or(() -> Optional.of("its host is drained")
+                        .filter(_ -> member.hostOrNone().phase().isOutOfService()));
+    }
+
+    /** Its declaration, in a role that is never promoted if it sorts differently. */
+    public InstanceSpec asCandidate() {
+        return sortsDifferently() ? neverPromoted() : member.spec();
+    }
+
+    /** The same with any drawback: a commit that only this member has would force its promotion. */
+    public InstanceSpec asSynchronous() {
+        return drawback().isPresent() ? neverPromoted() : member.spec();
+    }
+
+    private InstanceSpec neverPromoted() {
+        var spec = member.spec();
+        return new InstanceSpec(
+                spec.id(),
+                spec.address(),
+                spec.role().mayLead() ? DeclaredRole.OFFLINE : spec.role(),
+                spec.tags(),
+                spec.own());
+    }
+
+    private Optional<MemberStatus> status() {
+        var phase = member.hostOrNone().phase();
+        if (state.isLedBy(member.id())) {
+            return Optional.empty();
+        }
+        if (phase.keepsStopped()) {
+            return Optional.of(MemberStatus.STOPPED);
+        }
+        return sortsDifferently()
+                ? Optional.of(MemberStatus.SORTS_DIFFERENTLY)
+                : Optional.of(MemberStatus.WITHDRAWN).filter(_ -> phase.isOutOfService());
+    }
+
+    private Software software() {
+        return member.hostOrNone().software();
+    }
+
+    private Software ofLeader() {
+        return state.leader()
+                .flatMap(leader -> state.instance(leader.instance()))
+                .orElse(member)
+                .hostOrNone()
+                .software();
+    }
+}
