@@ -20,6 +20,7 @@ from lab import System
 from maintained.applications import TRIALS
 from maintained.clients import Clients, Gap
 from maintained.operations import OPERATIONS, POOLED, Operation
+from maintained.reboots import measure_reboots
 
 TIMEOUT_S = 300
 DESCRIPTION = """\
@@ -36,6 +37,7 @@ def options() -> argparse.Namespace:
     add("--only", type=chosen_of(SYSTEMS), default=list(SYSTEMS), metavar="LIST", help=", ".join(SYSTEMS))
     add("--operations", type=chosen_of(OPERATIONS), default=[*OPERATIONS], metavar="LIST", help=", ".join(OPERATIONS))
     add("--clients", type=chosen_of(TRIALS), metavar="LIST", help=", ".join(TRIALS))
+    add("--reboots", action="store_true", help="instead: `host maintain --reboot`, on hosts with systemd")
     add("--baseline", type=Path, metavar="PATH", help="with --clients: another jar or checkout to measure first")
     add("--runs", type=at_least(1), default=3, metavar="N", help="of each operation (default 3)")
     add("--scale", type=at_least(1), default=68, metavar="N", help="pgbench scale, 15 MB each (default 68)")
@@ -137,6 +139,9 @@ def compare_clients(asked: argparse.Namespace) -> None:
 def main() -> int:
     asked = options()
     try:
+        if asked.reboots:
+            measure_reboots(asked.product.resolve(), asked.runs)
+            return 0
         if asked.clients:
             compare_clients(asked)
             return 0

@@ -164,7 +164,7 @@ public final class ClusterDecider {
             case ClusterCommand.Failover c
             when c.force()
                     && c.candidate()
-                            .filter(id -> Standing.of(state, id).sortsDifferently())
+                            .filter(id -> Standing.of(state, id).needsConsent())
                             .isPresent() ->
                 new ClusterDecider(HostDecider.consenting(state, c.candidate().orElseThrow()), seen, now, ids)
                         .decide(c);

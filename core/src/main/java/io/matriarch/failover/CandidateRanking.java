@@ -203,7 +203,7 @@ public record CandidateRanking(
             return Optional.of("tagged nofailover");
         }
         var standing = new Standing(state, instance);
-        if (standing.sortsDifferently() || (bar.planned() && standing.drawback().isPresent())) {
+        if (standing.needsConsent() || (bar.planned() && standing.drawback().isPresent())) {
             return standing.drawback();
         }
         var isChosenCopy =

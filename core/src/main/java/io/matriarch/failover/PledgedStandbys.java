@@ -275,7 +275,7 @@ public final class PledgedStandbys {
         if (instance.filter(found -> found.spec().mayLead()).isEmpty()) {
             return Optional.of("its role or the nofailover tag excludes promotion");
         }
-        if (Standing.of(state, id).sortsDifferently()) {
+        if (Standing.of(state, id).needsConsent()) {
             return Standing.of(state, id).drawback();
         }
         if (instance.flatMap(InstanceState::task).isPresent()) {

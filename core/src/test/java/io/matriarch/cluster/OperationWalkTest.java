@@ -12,6 +12,9 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.host.HostOrder;
+import io.matriarch.protocol.internal.host.HostRequest;
+import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.spec.BackupType;
@@ -23,6 +26,7 @@ import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
+import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -76,6 +80,15 @@ final class OperationWalkTest {
                 new ClusterCommand.Backup(BackupType.FULL),
                 new ClusterCommand.Restore(Optional.empty(), Restoration.to(new RecoveryTarget.EndOfWal())),
                 new ClusterCommand.Rotate(),
+                new ClusterCommand.Host(
+                        Scene.instance(2),
+                        new HostRequest.Queue(
+                                new HostOrder(new OperationId("drain"), Optional.empty(), Optional.empty(), true)),
+                        false),
+                new ClusterCommand.Host(
+                        Scene.instance(2),
+                        new HostRequest.Advance(new OperationId("drain"), HostWork.Phase.QUEUED),
+                        false),
                 new ClusterCommand.WithoutTermination(new ClusterCommand.Restart(instance(1))),
                 new ClusterCommand.Site(new SiteRequest.Demote(false, false), false),
                 new ClusterCommand.StartJob(new SideJob.Drill(false, 1, List.of()), Optional.of(instance(2)), false),

@@ -37,6 +37,8 @@ import io.matriarch.protocol.event.HandoverKind;
 import io.matriarch.protocol.event.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverStarted;
 import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.event.HostSoftwareChanged;
+import io.matriarch.protocol.event.HostWorkChanged;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
@@ -110,6 +112,10 @@ import io.matriarch.protocol.internal.catalog.CatalogOrder;
 import io.matriarch.protocol.internal.catalog.CatalogReport;
 import io.matriarch.protocol.internal.disk.DiskStep;
 import io.matriarch.protocol.internal.etcd.EtcdMove;
+import io.matriarch.protocol.internal.host.HostJob;
+import io.matriarch.protocol.internal.host.HostOrder;
+import io.matriarch.protocol.internal.host.HostWork;
+import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.internal.site.SiteRecord;
@@ -344,6 +350,23 @@ public final class SampleEvents {
                 new ArchiveGapFound(
                         CLUSTER.instance(9), new ArchiveHealth.Gap("repo1", "000000010000000000000007", true), at(31)),
                 new PageDamageChanged(CLUSTER.instance(9), Optional.of("checksum failure in database app"), at(31)),
+                new HostSoftwareChanged(
+                        CLUSTER.instance(9),
+                        Software.of(List.of("collation|libc en_US.UTF-8|2.41|2.36|0a1b", "missing|extension citext")),
+                        at(31)),
+                new HostWorkChanged(
+                        CLUSTER.instance(9),
+                        new HostWork(
+                                new HostOrder(
+                                        new OperationId("patch"),
+                                        Optional.of(new HostJob(true, true)),
+                                        Optional.empty(),
+                                        false),
+                                HostWork.Phase.DRAINED,
+                                at(31),
+                                Optional.of("etcd needs it"),
+                                Optional.of("aborted")),
+                        at(31)),
                 new CatalogChangeOrdered(catalogOrder(), at(31)),
                 new CatalogChanged(
                         ONE,

@@ -14,6 +14,7 @@ import io.matriarch.agent.postgres.internal.directory.DataLayout;
 import io.matriarch.agent.postgres.internal.directory.DataReplacement;
 import io.matriarch.agent.postgres.internal.directory.RestoredData;
 import io.matriarch.agent.postgres.internal.directory.WalVolume;
+import io.matriarch.agent.postgres.internal.host.SoftwareSurvey;
 import io.matriarch.agent.postgres.internal.rejoin.BaseBackup;
 import io.matriarch.agent.postgres.internal.rejoin.Comparison;
 import io.matriarch.agent.postgres.internal.server.Configuration;
@@ -280,5 +281,6 @@ final class Provisioning {
 
     private void forgetDamage() throws IOException {
         new PageDamage(home, files).clear(clock.instant());
+        SoftwareSurvey.forgetVerdict(home);
     }
 }

@@ -104,11 +104,13 @@ final class Pgbouncer {
     /** While its server is away clients wait instead of being turned away: a crashed one is back within a second. */
     private Sidecar toOwnServer() {
         var self = Optional.of(situation.config().instance());
-        var server = situation
-                .leader()
-                .filter(_ -> Member.statusIn(situation.config()).isPresent())
-                .or(() -> self);
-        return sidecar(OWN, pooler.port(), server, hold(situation.serverAway().orElse(false)));
+        var isWithdrawn = Member.statusIn(situation.config()).isPresent();
+        var server = situation.leader().filter(_ -> isWithdrawn).or(() -> self);
+        return sidecar(
+                OWN,
+                pooler.port(),
+                server,
+                hold(situation.serverAway().orElse(false) || (isWithdrawn && server.equals(self))));
     }
 
     private static List<String> hold(boolean waits) {

@@ -13,11 +13,14 @@ import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.host.HostOrder;
+import io.matriarch.protocol.internal.host.HostRequest;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.spec.BackupType;
@@ -76,6 +79,11 @@ class ClusterMessageSerializerTest {
                         new UpgradeRequest.Start(18, Optional.of(instance(2)), false, true, false)),
                 new ClusterCommand.WithoutTermination(new ClusterCommand.Switchover(Optional.empty())),
                 new ClusterCommand.Rotate(),
+                new ClusterCommand.Host(
+                        InstanceId.parse("pg-test-2"),
+                        new HostRequest.Queue(
+                                new HostOrder(new OperationId("drain"), Optional.empty(), Optional.empty(), true)),
+                        true),
                 new ClusterCommand.Site(new SiteRequest.Rejoin(), true),
                 new ClusterCommand.StartJob(new SideJob.Check(), Optional.of(instance(2)), true),
                 new ClusterCommand.Restart(instance(1)),

@@ -32,6 +32,8 @@ import io.matriarch.protocol.event.HandoverKind;
 import io.matriarch.protocol.event.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverStarted;
 import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.event.HostSoftwareChanged;
+import io.matriarch.protocol.event.HostWorkChanged;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
@@ -97,6 +99,10 @@ import io.matriarch.protocol.internal.catalog.CatalogOrder;
 import io.matriarch.protocol.internal.catalog.CatalogReport;
 import io.matriarch.protocol.internal.disk.DiskStep;
 import io.matriarch.protocol.internal.etcd.EtcdMove;
+import io.matriarch.protocol.internal.host.HostJob;
+import io.matriarch.protocol.internal.host.HostOrder;
+import io.matriarch.protocol.internal.host.HostWork;
+import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.internal.site.SiteRecord;
@@ -389,6 +395,25 @@ final class RandomEvents {
                                 EtcdMove.Phase.MOVING,
                                 d.at(),
                                 Optional.empty()),
+                        d.at());
+            case 78 ->
+                new HostSoftwareChanged(
+                        d.id(),
+                        Software.of(List.of("collation|libc en_US.UTF-8|2.41|2.36|0a1b", "missing|extension citext")),
+                        d.at());
+            case 79 ->
+                new HostWorkChanged(
+                        d.id(),
+                        new HostWork(
+                                new HostOrder(
+                                        new OperationId("patch"),
+                                        Optional.of(new HostJob(true, true)),
+                                        Optional.empty(),
+                                        false),
+                                HostWork.Phase.DRAINED,
+                                d.at(),
+                                Optional.of("etcd needs it"),
+                                Optional.of("aborted")),
                         d.at());
             case 77 -> new ClockCorrected(Duration.ofHours(-1), Optional.empty(), d.at());
             case 76 -> new TerminationDecided(d.operationId(), false, List.of(), d.at());

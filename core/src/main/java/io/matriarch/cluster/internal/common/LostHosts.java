@@ -19,6 +19,7 @@ import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.time.Duration;
 import java.util.List;
@@ -145,7 +146,8 @@ public final class LostHosts {
                 .isPresent();
         var isFree = state.instance(id)
                         .filter(member ->
-                                member.spec().mayLead() && member.task().isEmpty())
+                                new Standing(state, member).asCandidate().mayLead()
+                                        && member.task().isEmpty())
                         .isPresent()
                 && state.majorUpgrade().filter(upgrade -> upgrade.holds(id)).isEmpty();
         return hasData && isFree

@@ -18,6 +18,7 @@ import io.matriarch.protocol.event.RolloutStarted;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.RestartPlan;
 import io.matriarch.protocol.spec.RestartScope;
@@ -164,7 +165,7 @@ public final class RestartPlanner {
 
     private Optional<String> whyInPlace() {
         var candidates = standbys()
-                .filter(standby -> standby.spec().mayLead())
+                .filter(standby -> new Standing(state, standby).asSynchronous().mayLead())
                 .map(InstanceState::id)
                 .toList();
         if (candidates.isEmpty()) {

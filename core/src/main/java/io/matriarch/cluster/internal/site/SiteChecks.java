@@ -82,9 +82,10 @@ record SiteChecks(SiteView view) {
         view.candidates().stream()
                 .filter(id -> !view.streams(id))
                 .forEach(id -> reasons.add("%s does not stream from %s".formatted(id, view.leader())));
-        Standing.of(view.state(), view.leader())
-                .finding()
-                .ifPresent(what -> reasons.add(view.leader() + " " + what + " (docs/patching.md)"));
+        // A function whose library is long gone at both sites must not prevent the switch.
+        view.state().instance(view.leader()).orElseThrow().hostOrNone().software().unlikeItsData().stream()
+                .filter(what -> !what.startsWith("lacks the library"))
+                .forEach(what -> reasons.add(view.leader() + " " + what + " (docs/patching.md)"));
         var streaming = view.context().members(view::streams);
         new SiteSteps(view)
                 .synchronous(view.leader(), streaming)
@@ -142,6 +143,9 @@ record SiteChecks(SiteView view) {
         var around = state.settings().around();
         var notes = new ArrayList<String>();
         if (state.isStandby()) {
+            Standing.of(state, view.leader())
+                    .finding()
+                    .ifPresent(what -> notes.add("warning: %s %s".formatted(view.leader(), what)));
             notes.add(
                     around.backups().isPresent()
                             ? "%s takes a backup after its promotion, and cannot be restored to a moment between the switch and the end of that backup"

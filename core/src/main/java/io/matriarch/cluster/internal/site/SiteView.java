@@ -16,6 +16,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.site.PeerServer;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
@@ -214,7 +215,8 @@ record SiteView(DecisionContext context) {
 
     Stream<InstanceId> promotable() {
         return state().instances().values().stream()
-                .filter(member -> member.spec().mayLead() && member.task().isEmpty())
+                .filter(member -> new Standing(state(), member).asCandidate().mayLead()
+                        && member.task().isEmpty())
                 .map(InstanceState::id)
                 .filter(id -> report(id).filter(SiteView::couldLead).isPresent()
                         && context.seen().node(id).isRunningStandby());

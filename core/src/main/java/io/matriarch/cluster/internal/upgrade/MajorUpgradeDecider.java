@@ -19,6 +19,7 @@ import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.MajorUpgradeStarted;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
@@ -164,7 +165,7 @@ public final class MajorUpgradeDecider {
 
     private boolean mayBeFallback(InstanceState instance) {
         return !state.isLedBy(instance.id())
-                && instance.spec().mayLead()
+                && new Standing(state, instance).asCandidate().mayLead()
                 && instance.spec().delay().isEmpty()
                 && state.instances().keySet().stream()
                         .flatMap(id -> Relays.of(state, id).stream())

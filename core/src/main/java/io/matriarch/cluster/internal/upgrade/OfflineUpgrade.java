@@ -21,6 +21,7 @@ import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
@@ -172,7 +173,7 @@ final class OfflineUpgrade {
     private boolean hasMatchingCandidate() {
         return standbys().stream()
                 .anyMatch(id ->
-                        matches(id) && state.instance(id).orElseThrow().spec().mayLead());
+                        matches(id) && Standing.of(state, id).asCandidate().mayLead());
     }
 
     /** Whether a standby's data differ from the primary's, and no other standby shows which copy is wrong. */
@@ -345,8 +346,7 @@ final class OfflineUpgrade {
             return List.of();
         }
         return standbys().stream()
-                .filter(id ->
-                        state.instance(id).orElseThrow().spec().mayLead() && upgrade.hasDone(id, UpgradeStep.UNDO))
+                .filter(id -> Standing.of(state, id).asCandidate().mayLead() && upgrade.hasDone(id, UpgradeStep.UNDO))
                 .filter(id -> stopped(id)
                         .flatMap(PostgresReport::position)
                         .filter(this::isAtEnd)

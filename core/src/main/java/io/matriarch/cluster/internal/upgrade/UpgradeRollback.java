@@ -21,6 +21,7 @@ import io.matriarch.protocol.event.MajorUpgradeEnded;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
@@ -308,7 +309,8 @@ public final class UpgradeRollback {
         }
         return ends.entrySet().stream()
                 .filter(standby -> state.instance(standby.getKey())
-                        .filter(member -> member.spec().mayLead())
+                        .filter(member ->
+                                new Standing(state, member).asCandidate().mayLead())
                         .isPresent())
                 .max(Map.Entry.comparingByValue())
                 .filter(best -> record.isRevokedBy(ends.entrySet().stream()

@@ -68,11 +68,16 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
                     : " (version %s, not %s)".formatted(own.version(), theirs.version());
             if (!own.order().equals(theirs.order())) {
                 found.add("sorts differently in the collation " + name + versions);
-            } else if (!versions.isEmpty() && !verified) {
+            } else if (!versions.isEmpty() && !hasVerified(own, theirs) && !primary.hasVerified(theirs, own)) {
                 found.add("may sort differently in the collation " + name + versions);
             }
         });
         return found;
+    }
+
+    /** Whether amcheck has passed here on indexes that were built with the version of {@code other}. */
+    private boolean hasVerified(Collation own, Collation other) {
+        return verified && own.builtWith().equals(Optional.of(other.version()));
     }
 
     /** All differences, each as a predicate for the member's name. */

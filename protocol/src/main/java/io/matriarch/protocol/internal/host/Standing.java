@@ -34,7 +34,14 @@ public record Standing(ClusterState state, InstanceState member) {
                 .stream().reduce("%s; %s"::formatted);
     }
 
-    public boolean sortsDifferently() {
+    /** Whether it is promoted only on consent. A drained host may have got another libc since its last survey. */
+    public boolean needsConsent() {
+        return sortsDifferently()
+                || (member.hostOrNone().phase().isWithin(HostWork.Phase.DRAINED, HostWork.Phase.RETURNING)
+                        && !software().collations().isEmpty());
+    }
+
+    private boolean sortsDifferently() {
         return member.host().isPresent() && !software().ordersUnlike(ofLeader()).isEmpty();
     }
 
@@ -46,9 +53,9 @@ public record Standing(ClusterState state, InstanceState member) {
                         .filter(_ -> member.hostOrNone().phase().isOutOfService()));
     }
 
-    /** Its declaration, in a role that is never promoted if it sorts differently. */
+    /** Its declaration, in a role that is never promoted if it needs consent. */
     public InstanceSpec asCandidate() {
-        return sortsDifferently() ? neverPromoted() : member.spec();
+        return needsConsent() ? neverPromoted() : member.spec();
     }
 
     /** The same with any drawback: a commit that only this member has would force its promotion. */

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,7 +111,11 @@ public final class SoftwareSurvey {
                 case Sql.Answer.Rejected<List<String>>(var state, var why)
                 when state.matches("22023|XX000|58P01|42501") -> {
                     LOG.debug("cannot survey database {}: {}", database, why);
-                    yield Optional.of(List.of("missing|locale or a library of database " + database.replace('|', '_')));
+                    // What is known of its collations stays.
+                    var missing = "missing|locale or a library of database " + database.replace('|', '_');
+                    yield Optional.of(Stream.concat(rows.getOrDefault(database, List.of()).stream(), Stream.of(missing))
+                            .distinct()
+                            .toList());
                 }
                 case Sql.Answer.Rejected<List<String>> _,
                         Sql.Answer.Unreachable<List<String>> _,
@@ -145,16 +150,16 @@ public final class SoftwareSurvey {
     /** Notes what amcheck has found under the collations of {@code checked}. */
     public void checked(Software checked, boolean isSound) throws IOException {
         if (isSound) {
-            files.write(mark(), textOf(checked));
+            files.write(mark(home), textOf(checked));
         } else {
-            Files.deleteIfExists(mark());
+            forgetVerdict(home);
         }
     }
 
     private boolean isVerified(Software now) throws IOException {
         return !now.collations().isEmpty()
-                && Files.exists(mark())
-                && Files.readString(mark()).equals(textOf(now));
+                && Files.exists(mark(home))
+                && Files.readString(mark(home)).equals(textOf(now));
     }
 
     /** It includes the versions in the catalog, so the verdict ends when indexes are rebuilt for another library. */
@@ -162,7 +167,12 @@ public final class SoftwareSurvey {
         return ProtocolJson.write(software.collations());
     }
 
-    private Path mark() {
+    /** For data that have been replaced. */
+    public static void forgetVerdict(Home home) throws IOException {
+        Files.deleteIfExists(mark(home));
+    }
+
+    private static Path mark(Home home) {
         return home.directory().resolve("collations-verified");
     }
 }

@@ -1,0 +1,145 @@
+package io.matriarch.cluster;
+
+import static io.matriarch.testing.Scene.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.HostSoftwareChanged;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.host.HostOrder;
+import io.matriarch.protocol.internal.host.HostRequest;
+import io.matriarch.protocol.internal.host.HostWork;
+import io.matriarch.protocol.internal.host.Software;
+import io.matriarch.testing.Scene;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Members that differ, and the admission of a drain. */
+final class HostDecisionsTest {
+    private static final String END = "0/3000000";
+    private static final String AHEAD = "0/3000100";
+    private static final Software OLD = Software.of(List.of("collation|libc en_US|2.36|2.36|aa"));
+    private static final Software NEWER = Software.of(List.of("collation|libc en_US|2.41|2.36|aa"));
+    private static final Software REORDERED = Software.of(List.of("collation|libc en_US|2.36|2.36|bb"));
+    private static final Software LACKING = Software.of(List.of("missing|extension citext"));
+    private static final OperationId DRAIN = new OperationId("drain");
+
+    private static Scene withSecond(Scene scene, Software software) {
+        return scene.happened(new HostSoftwareChanged(instance(1), OLD, scene.now()))
+                .happened(new HostSoftwareChanged(instance(2), software, scene.now()));
+    }
+
+    private static ClusterCommand ask(int seq, HostRequest request) {
+        return new ClusterCommand.Host(instance(seq), request, false);
+    }
+
+    private static ClusterCommand drain(int seq, boolean force) {
+        return ask(seq, new HostRequest.Queue(new HostOrder(DRAIN, Optional.empty(), Optional.empty(), force)));
+    }
+
+    private static Optional<InstanceId> successor(Scene scene) {
+        return scene.state()
+                .change()
+                .filter(LeadershipChange.Failover.class::isInstance)
+                .map(LeadershipChange::subject);
+    }
+
+    private static Scene afterHostLoss(Software second) {
+        return withSecond(Scene.aCluster(), second)
+                .hostVanishes(1)
+                .after(Duration.ofSeconds(30))
+                .leaseRunsOut()
+                .after(Duration.ofSeconds(30))
+                .cutOffStandbyAt(2, AHEAD)
+                .cutOffStandbyAt(3, END);
+    }
+
+    @Test
+    void amcheckClearsAnotherVersionButNotAnotherOrder() {
+        assertThat(NEWER.unlike(OLD)).singleElement().asString().contains("may sort differently", "2.41, not 2.36");
+        assertThat(new Software(NEWER.collations(), List.of(), true).unlike(OLD))
+                .isEmpty();
+        assertThat(new Software(REORDERED.collations(), List.of(), true).unlike(OLD))
+                .hasSize(1);
+        assertThat(new Software(OLD.collations(), List.of(), true).unlike(NEWER))
+                .as("a check from before the other version")
+                .hasSize(1);
+        assertThat(NEWER.unlike(NEWER)).isEmpty();
+        assertThat(LACKING.unlike(LACKING)).isEmpty();
+        assertThat(NEWER.unlikeItsData()).singleElement().asString().contains("built with 2.36");
+    }
+
+    @Test
+    void aSwitchoverToAMemberThatDiffersNeedsConsent() {
+        for (var software : List.of(NEWER, REORDERED, LACKING)) {
+            var scene = withSecond(Scene.aCluster(), software);
+            assertThat(scene.decide(new ClusterCommand.Switchover(Optional.of(instance(2)))))
+                    .isInstanceOf(Decision.Refused.class)
+                    .asString()
+                    .contains(software.unlike(OLD));
+            assertThat(scene.decide(ask(2, new HostRequest.Promote()))).isInstanceOf(Decision.Accepted.class);
+        }
+    }
+
+    @Test
+    void aFailoverTakesOneThatLacksFilesLastAndOneThatSortsDifferentlyOnlyByName() {
+        assertThat(successor(afterHostLoss(LACKING).react())).contains(instance(3));
+        assertThat(successor(afterHostLoss(LACKING).hostVanishes(3).react())).contains(instance(2));
+        assertThat(successor(afterHostLoss(REORDERED).react())).contains(instance(3));
+
+        var scene = afterHostLoss(REORDERED).hostVanishes(3).react();
+        assertThat(successor(scene)).isEmpty();
+        assertThat(scene.decide(new ClusterCommand.Failover(Optional.empty(), true)))
+                .isInstanceOf(Decision.Refused.class);
+        assertThat(successor(scene.commanded(new ClusterCommand.Failover(Optional.of(instance(2)), true))))
+                .contains(instance(2));
+    }
+
+    @Test
+    void inQuorumModeAFailoverWaitsIfOnlyTheDifferingMemberHasACommit() {
+        for (var position : List.of(END, AHEAD)) {
+            var scene = withSecond(Scene.aQuorumCluster(), REORDERED)
+                    .commanded(new ClusterCommand.Failover(Optional.empty(), false))
+                    .hostVanishes(1)
+                    .pledgedAt(2, position)
+                    .pledgedAt(3, END)
+                    .react();
+            assertThat(successor(scene)).isEqualTo(Optional.of(instance(3)).filter(_ -> position.equals(END)));
+        }
+    }
+
+    @Test
+    void aMemberThatDiffersCannotAcknowledgeACommitAlone() {
+        assertThat(withSecond(Scene.aQuorumCluster(), LACKING)
+                        .state()
+                        .standbysOf(List.of(instance(2), instance(3)))
+                        .standbys())
+                .containsExactly(instance(3));
+    }
+
+    @Test
+    void aDrainNeedsConsentIfCommitsWouldWaitOrNoFailoverWouldBeLeft() {
+        assertThat(Scene.aQuorumCluster().hostVanishes(3).decide(drain(2, false)))
+                .asString()
+                .contains("commits of pg-test would wait");
+        var scene = withSecond(Scene.aCluster(), REORDERED);
+        assertThat(scene.decide(drain(3, false))).asString().contains("could not fail over");
+        assertThat(scene.decide(drain(3, true))).isInstanceOf(Decision.Accepted.class);
+    }
+
+    @Test
+    void aRepeatedStepHasNoEffect() {
+        var begin = ask(2, new HostRequest.Advance(DRAIN, HostWork.Phase.QUEUED));
+        var scene = Scene.aCluster().commanded(drain(2, true)).commanded(begin);
+
+        assertThat(scene.decide(begin)).isInstanceOf(Decision.Refused.class);
+        assertThat(scene.decide(drain(2, true))).isInstanceOf(Decision.Refused.class);
+        assertThat(scene.decide(new ClusterCommand.Switchover(Optional.of(instance(2)))))
+                .asString()
+                .contains("its host is drained");
+    }
+}
