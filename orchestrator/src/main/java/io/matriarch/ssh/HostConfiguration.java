@@ -94,7 +94,9 @@ record HostConfiguration(AgentConfig config, Instant modifiedAt) {
     }
 
     private static List<Member> declared(List<Member> members) {
-        return members.stream().map(member -> member.with(Optional.empty())).toList();
+        return members.stream()
+                .map(member -> member.with(Optional.empty(), false))
+                .toList();
     }
 
     private boolean hasSettings(ClusterSettings settings) {

@@ -307,6 +307,14 @@ final class Haproxy {
         for (var participant : ServiceMembers.of(service, config.members(), situation.leader())) {
             lines.add("    " + server(service, participant));
         }
+        // A session that stays on this host's pooler outlives the reboot of the primary's host.
+        leaderPort(situation, service)
+                .filter(_ -> config.members().stream()
+                        .anyMatch(member -> member.rebootsSoon().isPresent()))
+                .ifPresent(port -> body(
+                        "server local %s weight 0"
+                                .formatted(endpoint(config.address().value(), port)),
+                        "use-server local if { nbsrv gt 0 }"));
     }
 
     /**

@@ -24,12 +24,13 @@ public record Member(
         NodeAddress address,
         Optional<DeclaredRole> declared,
         Optional<InstanceTags> tags,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MemberStatus> status) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MemberStatus> status,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> rebootsSoon) {
 
     /** One that is in service. */
     public Member(
             InstanceId instance, NodeAddress address, Optional<DeclaredRole> declared, Optional<InstanceTags> tags) {
-        this(instance, address, declared, tags, Optional.empty());
+        this(instance, address, declared, tags, Optional.empty(), Optional.empty());
     }
 
     /** A member of whom nothing is known but where it is. */
@@ -81,8 +82,9 @@ public record Member(
         return new Member(spec.id(), spec.address(), Optional.of(spec.role()), spec.tags());
     }
 
-    public Member with(Optional<MemberStatus> other) {
-        return new Member(instance, address, declared, tags, other);
+    public Member with(Optional<MemberStatus> other, boolean reboots) {
+        return new Member(
+                instance, address, declared, tags, other, Optional.of(true).filter(_ -> reboots));
     }
 
     /** Of the instance that has this configuration. */

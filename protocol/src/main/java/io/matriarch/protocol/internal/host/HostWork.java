@@ -71,6 +71,12 @@ public record HostWork(
                                 || (order.job().isEmpty() && order.successor().isEmpty())));
     }
 
+    public boolean rebootsSoon() {
+        return failure.isEmpty()
+                && order.job().filter(HostJob::reboot).isPresent()
+                && phase.isWithin(Phase.QUEUED, Phase.PATCHED);
+    }
+
     /** For people. */
     public String words() {
         return "%s: %s%s%s"

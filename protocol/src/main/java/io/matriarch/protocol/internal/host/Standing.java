@@ -19,7 +19,13 @@ public record Standing(ClusterState state, InstanceState member) {
     /** The members as their agents are told of them. */
     public static List<Member> members(ClusterState state) {
         return state.instances().values().stream()
-                .map(member -> Member.of(member.spec()).with(new Standing(state, member).status()))
+                .map(member -> Member.of(member.spec())
+                        .with(
+                                new Standing(state, member).status(),
+                                member.hostOrNone()
+                                        .work()
+                                        .filter(HostWork::rebootsSoon)
+                                        .isPresent()))
                 .toList();
     }
 
