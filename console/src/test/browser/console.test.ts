@@ -107,6 +107,20 @@ const steps: Record<string, () => Promise<void>> = {
     await page.getByRole("row", { name: `pg-demo-primary ${first} postgresql:` }).waitFor();
   },
 
+  async "the fleet shows a host under maintenance, and leads to its cluster"() {
+    const work = { operation: "op", kind: "host-maintenance", phase: "drained", failure: MARKUP, differs: "lacks" };
+    const hosts = [{ host: "10.0.0.7", cluster: "pg-demo", instance: "pg-demo-3", ...work }];
+    const fleet = await open("none");
+    await fleet.route("**/v1/hosts", (route) => route.fulfill({ json: { hosts } }));
+    await fleet.getByRole("link", { name: "Go to the fleet" }).click();
+    const card = fleet.getByRole("region", { name: "Hosts" }).filter({ hasText: /0 of 1 done.*drained.*<b>bold/ });
+    await card.waitFor();
+    await inspect("hosts", fleet);
+    await card.getByRole("link", { name: "pg-demo" }).click();
+    await button("Switchover", fleet).waitFor();
+    await fleet.close();
+  },
+
   async "the page follows a failover"() {
     await page.evaluate((old) => {
       new MutationObserver((_, observer) => {

@@ -5,6 +5,7 @@ import { lastEventId } from "../../main/web/api/stream";
 import type {
   Cluster,
   HistoryLine,
+  Host,
   ReplayedClusterState,
   ReplayedInstanceState,
   Risk,
@@ -14,6 +15,7 @@ import { connectionString } from "../../main/web/cluster/connection";
 import { layOut, pastNodes } from "../../main/web/cluster/drawing";
 import { withSample } from "../../main/web/cluster/lag";
 import { matches, troubleFirst } from "../../main/web/fleet/health";
+import { hostWork } from "../../main/web/fleet/hosts";
 import { capitalized } from "../../main/web/parts/format";
 
 const row = (instance: string, role: Row["role"], state: string): Row => ({
@@ -156,4 +158,17 @@ test("a connection string brackets IPv6 addresses and encodes names", () => {
 test("a sentence that begins with a name keeps its spelling", () => {
   assert.equal(capitalized("the primary stopped"), "The primary stopped");
   assert.equal(capitalized("pg-test-1 stopped"), "pg-test-1 stopped");
+});
+
+test("hosts are shown while their operation lasts, or while they differ", () => {
+  const idle: Host = { host: "10.0.0.7", cluster: "pg", instance: "pg-1", leader: false, etcdHosts: [], busy: false };
+  const done: Host = { ...idle, operation: "op", kind: "host-maintenance", phase: "ended" };
+  const queued: Host = { ...done, phase: "queued", busy: true };
+  const failed: Host = { ...done, phase: "drained", failure: "exit 1" };
+  const differing = { ...idle, differs: "lacks the extension hstore" };
+  assert.deepEqual(hostWork([idle, done, { ...done, failure: "aborted" }]), { operations: [], shown: [] });
+  assert.deepEqual(hostWork([idle, done, queued, differing, failed]), {
+    operations: [{ id: "op", kind: "host-maintenance", done: 1, total: 3 }],
+    shown: [failed, differing, queued],
+  });
 });

@@ -382,6 +382,66 @@ export interface HistoryLine {
   requested?: string;
 }
 
+export interface Host {
+  host: string;
+  cluster: ClusterName;
+  instance: InstanceId;
+  leader: boolean;
+  zone?: string;
+  /** `leader`, `member` or `down`, if it has a member of an etcd. */
+  etcd?: string;
+  /** The hosts of all members of that etcd. */
+  etcdHosts: string[];
+  /** How its collations or libraries differ from the primary's, or on the primary from what its data need. */
+  differs?: string;
+  /** Its last drain, maintenance or replacement, which the next fields describe. */
+  operation?: string;
+  kind?: string;
+  phase?: "building" | "queued" | "switching" | "leaving" | "stopping" | "drained" | "patching" | "patched" | "rebooting" | "returning" | "ended";
+  since?: string;
+  /** Whether that goes on by itself. */
+  busy: boolean;
+  successor?: string;
+  obstacle?: string;
+  failure?: string;
+}
+
+export interface HostDrainRequest {
+  host: string;
+  /** Consent to commits that wait, a cluster without failover, and an etcd without its majority. */
+  force?: boolean;
+  dryRun?: boolean;
+}
+
+export interface HostMaintainRequest {
+  /** If absent, all of `cluster`, or else of all clusters. */
+  hosts?: string[];
+  cluster?: ClusterName;
+  upgradePackages?: boolean;
+  reboot?: boolean;
+  force?: boolean;
+  dryRun?: boolean;
+}
+
+export interface HostReplaceRequest {
+  host: string;
+  /** Of the new host. */
+  address: string;
+  dryRun?: boolean;
+}
+
+export interface HostUndrainRequest {
+  host: string;
+}
+
+/** Hosts, in the order in which they would be maintained. */
+export interface Hosts {
+  /** That a command has started. */
+  operation?: string;
+  hosts: Host[];
+  warnings: string[];
+}
+
 /** A period in which the primary failed, was suspected, or was changed or restarted on purpose. */
 export interface Incident {
   /** Sequence number of its first event. */
@@ -861,10 +921,37 @@ export type ReplayedHandoverKind = "FROM_PATRONI" | "FROM_REPLICATION" | "TO_PAT
 
 export type ReplayedHandoverStep = "INSTALL" | "PAUSE_PATRONI" | "VERIFY" | "PREPARE" | "START_STANDBY_AGENTS" | "START_PRIMARY_AGENT" | "MOVE_STANDBY" | "MANAGE_PRIMARY" | "DROP_SLOTS" | "UNDO" | "SUSPEND" | "STOP_AGENTS" | "RESTORE_PATRONI" | "START_PATRONI" | "RESUME_PATRONI";
 
+export interface ReplayedHostJob {
+  upgradePackages: boolean;
+  reboot: boolean;
+}
+
 export interface ReplayedHostLine {
   address: string;
   names: string[];
 }
+
+export interface ReplayedHostOrder {
+  operation: string;
+  job?: ReplayedHostJob;
+  successor?: InstanceId;
+  force: boolean;
+}
+
+export interface ReplayedHostState {
+  software: ReplayedSoftware;
+  work?: ReplayedHostWork;
+}
+
+export interface ReplayedHostWork {
+  order: ReplayedHostOrder;
+  phase: ReplayedHostWorkPhase;
+  since: string;
+  obstacle?: string;
+  failure?: string;
+}
+
+export type ReplayedHostWorkPhase = "BUILDING" | "QUEUED" | "SWITCHING" | "LEAVING" | "STOPPING" | "DRAINED" | "PATCHING" | "PATCHED" | "REBOOTING" | "RETURNING" | "ENDED";
 
 export interface ReplayedInstanceSpec {
   id: InstanceId;
@@ -883,6 +970,7 @@ export interface ReplayedInstanceState {
   lastRebuild?: string;
   integrity?: ReplayedIntegrityState;
   lastDiskStep?: string;
+  host?: ReplayedHostState;
 }
 
 export interface ReplayedInstanceTags {
@@ -1357,6 +1445,18 @@ export interface ReplayedSiteToken {
   highestTimeline: number;
 }
 
+export interface ReplayedSoftware {
+  collations: Record<string, ReplayedSoftwareCollation>;
+  missing: string[];
+  verified: boolean;
+}
+
+export interface ReplayedSoftwareCollation {
+  version: string;
+  order: string;
+  builtWith?: string;
+}
+
 export interface ReplayedStandbyRecord {
   epoch: number;
   current: ReplayedStandbySet;
@@ -1812,6 +1912,7 @@ export interface SurveyRequest {
 export interface SwitchoverRequest {
   /** Replica to promote (default: the most advanced eligible replica). */
   candidate?: InstanceId;
+  acceptDifferences?: boolean;
 }
 
 /** A named token. */

@@ -5,6 +5,7 @@ import { Badge, Freshness, Loading, Notice, Table } from "../parts/common";
 import { bytes } from "../parts/format";
 import { clusterLink, positiveInteger, setQuery, useLocation, useTitle } from "../shell/location";
 import { type FleetEntry, largestLag, matches, RISK_TONES, troubleFirst } from "./health";
+import { HostsCard } from "./HostsCard";
 
 const PAGE_SIZE = 100;
 
@@ -50,6 +51,7 @@ export function FleetPage() {
             })}
           </div>
           {risks.error && !stale && <Notice tone="warning">The risk is not available: {risks.error.message}</Notice>}
+          <HostsCard />
           <div className="card stack">
             {entries.length === 0 ? (
               <p>

@@ -1,9 +1,12 @@
 package io.matriarch.handover;
 
 import io.matriarch.failover.Timings;
+import io.matriarch.handover.internal.ServerSoftware;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.ArrayList;
@@ -68,6 +71,24 @@ record Hosts(HandoverHosts remote, Executor threads) {
     ClusterSurvey survey(List<NodeProfile> hosts) {
         return new ClusterSurvey(
                 map(hosts, host -> HostSurvey.of(host.instance(), host.address(), run(host, "survey"))));
+    }
+
+    /** A host that fails is no obstacle: its agent makes the same comparison later. */
+    List<String> differences(List<NodeProfile> hosts, InstanceId leader) {
+        return ServerSoftware.differences(map(hosts, host -> {
+            var leads = host.instance().equals(leader);
+            try {
+                var found = ServerSoftware.of(
+                        host.instance(), remote.run(host, ServerSoftware.ACTION, ServerSoftware.ARGUMENTS));
+                return new ServerSoftware(host.instance(), leads, found.software(), found.gap());
+            } catch (HandoverFailure failed) {
+                return new ServerSoftware(
+                        host.instance(),
+                        leads,
+                        Software.NONE,
+                        failed.reasons().stream().findFirst());
+            }
+        }));
     }
 
     void each(List<NodeProfile> hosts, Consumer<NodeProfile> work) {

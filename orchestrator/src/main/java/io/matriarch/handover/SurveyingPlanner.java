@@ -146,6 +146,10 @@ public final class SurveyingPlanner implements HandoverPlanner {
             }
         }
         HandoverFailure.throwIfAny(obstacles);
+        hosts.differences(
+                        Hosts.of(spec.instances(), spec.settings()),
+                        survey.primary().instance())
+                .forEach(what -> notes.add(what + "; see docs/patching.md"));
         return new Adoption(
                 survey.patroni().isPresent(), AdoptionNotes.members(survey), notes, passwords, survey.formerSlots());
     }

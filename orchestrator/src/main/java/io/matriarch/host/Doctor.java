@@ -3,6 +3,7 @@ package io.matriarch.host;
 import static io.matriarch.host.internal.survey.Installation.ORCHESTRATOR;
 
 import io.matriarch.config.ConfigWarnings;
+import io.matriarch.handover.internal.ServerSoftware;
 import io.matriarch.host.internal.etcd.EtcdSurvey;
 import io.matriarch.host.internal.survey.Account;
 import io.matriarch.host.internal.survey.Findings;
@@ -13,12 +14,15 @@ import io.matriarch.host.internal.survey.Logins;
 import io.matriarch.host.internal.survey.Parallel;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.host.internal.survey.Topology;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.ssh.ShellSession.Connection;
 import io.matriarch.ssh.SshKeys;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -29,7 +33,7 @@ public final class Doctor {
     private final Logins logins;
     private final HostProbe probe;
 
-    private record Visit(List<Finding> findings, Optional<SurveyedHost> host) {}
+    private record Visit(List<Finding> findings, Optional<SurveyedHost> host, List<ServerSoftware> servers) {}
 
     Doctor(Installation installation, Options options, InstantSource clock) {
         this.installation = installation;
@@ -74,7 +78,7 @@ public final class Doctor {
                     "no hosts were checked, since no cluster is known",
                     "name an inventory: matriarch doctor INVENTORY"));
         }
-        findings.addAll(new Doctor(installation, options, clock).etcdAndHosts(topology));
+        findings.addAll(new Doctor(installation, options, clock).etcdAndHosts(topology, server.clusters()));
         return findings;
     }
 
@@ -90,15 +94,16 @@ public final class Doctor {
                                 "run matriarch prepare INVENTORY to create one, or set matriarch.ssh.identity-file and .identity-passphrase"));
     }
 
-    List<Finding> etcdAndHosts(Topology declared) throws IOException {
+    List<Finding> etcdAndHosts(Topology declared, Map<ClusterName, ClusterState> managed) throws IOException {
+        var software = new SoftwareChecks(installation.layout(), managed);
         var etcd = installation.config().etcd();
         var topology = etcd.endpoints().isEmpty() ? declared : declared.withoutEtcdHosts();
         List<Visit> visits;
         try (var trust = new HostKeyTrust(logins, false)) {
             var jumpHost = topology.hosts().isEmpty() ? Optional.<Finding>empty() : trust.checkJumpHost();
             visits = jumpHost.isPresent()
-                    ? List.of(new Visit(List.of(jumpHost.get()), Optional.empty()))
-                    : Parallel.map(topology.hosts(), host -> visit(host, trust));
+                    ? List.of(new Visit(List.of(jumpHost.get()), Optional.empty(), List.of()))
+                    : Parallel.map(topology.hosts(), host -> visit(host, trust, software));
         }
         var surveyed = visits.stream().flatMap(visit -> visit.host().stream()).toList();
         var findings = new ArrayList<>(new EtcdSurvey(installation, topology)
@@ -107,17 +112,25 @@ public final class Doctor {
             findings.addAll(visit.findings());
             visit.host().ifPresent(host -> findings.addAll(HostReport.of(installation.layout(), host, surveyed)));
         }
+        findings.addAll(software.findings(
+                topology.hosts(),
+                surveyed,
+                visits.stream().flatMap(visit -> visit.servers().stream()).toList()));
         return findings;
     }
 
     /** Logs in as the server does. Where that fails, an administrator's login still gives the rest of the report. */
-    private Visit visit(HostSpec host, HostKeyTrust trust) {
+    private Visit visit(HostSpec host, HostKeyTrust trust, SoftwareChecks software) {
         var findings = new ArrayList<Finding>();
         var own = host.runsPostgres() ? Optional.of(logins.asOrchestrator(host)) : Optional.<Connection>empty();
         if (own.orElse(null) instanceof Connection.Opened(var session)) {
             try (session) {
                 findings.add(Findings.ok(host.name(), "ssh", "host key known; the orchestrator can log in"));
-                return new Visit(findings, probe.survey(host, session, findings));
+                var found = probe.survey(host, session, findings);
+                return new Visit(
+                        findings,
+                        found,
+                        found.map(one -> software.ask(one, session)).orElse(List.of()));
             }
         }
         var untrusted = trust.check(host);
@@ -139,7 +152,8 @@ public final class Doctor {
                 host.runsPostgres()
                         ? findings
                         : findings.stream().map(Findings::atMostWarning).toList(),
-                surveyed);
+                surveyed,
+                List.of());
     }
 
     private Finding loginFailure(HostSpec host, Connection failed) {

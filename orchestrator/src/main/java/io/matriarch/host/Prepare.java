@@ -207,7 +207,7 @@ public final class Prepare {
             awaitEtcd();
         }
         request.progress().accept("checking the result");
-        findings.addAll(new Doctor(installation, request.options(), request.clock()).etcdAndHosts(topology));
+        findings.addAll(new Doctor(installation, request.options(), request.clock()).etcdAndHosts(topology, Map.of()));
         return result(Stage.APPLIED, count);
     }
 

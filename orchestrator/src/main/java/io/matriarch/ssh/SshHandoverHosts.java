@@ -2,7 +2,10 @@ package io.matriarch.ssh;
 
 import io.matriarch.handover.HandoverFailure;
 import io.matriarch.handover.HandoverHosts;
+import io.matriarch.handover.internal.ServerSoftware;
 import io.matriarch.node.NodeProfile;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -82,13 +85,27 @@ public final class SshHandoverHosts implements HandoverHosts {
         }
     }
 
+    /** Runs the action {@code software} in a session of PostgreSQL's user. */
+    public static ShellSession.Outcome software(
+            ShellSession session, String home, NodeAddress address, ClusterSettings settings) {
+        return session.run(
+                RemoteScript.HANDOVER.text(),
+                Stream.of(common(home, address, settings), List.of(ServerSoftware.ACTION), ServerSoftware.ARGUMENTS)
+                        .flatMap(List::stream)
+                        .toList());
+    }
+
     private List<String> common(NodeProfile host) {
+        return common(home(host), host.address(), host.settings());
+    }
+
+    private static List<String> common(String home, NodeAddress address, ClusterSettings settings) {
         return List.of(
-                home(host),
+                home,
                 PATRONI,
-                host.address().value(),
-                Integer.toString(host.settings().port()),
-                host.settings().value(NamedSetting.DATA).orElse(""));
+                address.value(),
+                Integer.toString(settings.port()),
+                settings.value(NamedSetting.DATA).orElse(""));
     }
 
     private String home(NodeProfile host) {

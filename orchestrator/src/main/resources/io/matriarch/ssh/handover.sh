@@ -33,7 +33,7 @@ lock_line() { sed -n "$2p" "/proc/$1/cwd/postmaster.pid" 2>/dev/null; }
 # Sets $postmaster, $data, $bin and $socket. Of several servers on the port, the one that listens on the address is meant.
 find_server() {
     postmaster=
-    [ "$action" = survey ] || [ "$action" = save ] || declared=$data
+    case $action in survey | software | save) ;; *) declared=$data ;; esac
     for pid in $(candidates post); do
         if [ "$(lock_line "$pid" 1)" != "$pid" ] || [ "$(lock_line "$pid" 4)" != "$port" ]; then continue; fi
         if [ -n "$declared" ] && [ ! "/proc/$pid/cwd" -ef "$declared" ]; then continue; fi
@@ -50,10 +50,10 @@ find_server() {
     esac
 }
 
-# Runs the SQL on stdin as the superuser. Arguments go to psql.
+# Runs the SQL on stdin as the superuser. Arguments go to psql. Ends after $within seconds, if that is set.
 sql() {
     PGOPTIONS='-c synchronous_commit=local -c statement_timeout=30s -c search_path=pg_catalog -c standard_conforming_strings=on' \
-        "$bin/psql" -XAtqw -v ON_ERROR_STOP=1 -h "$socket" -p "$port" -U postgres -d postgres "$@"
+        ${within:+timeout "$within"} "$bin/psql" -XAtqw -v ON_ERROR_STOP=1 -h "$socket" -p "$port" -U postgres -d postgres "$@"
 }
 
 needs_password() { ! echo 'select 1' | PGPASSWORD='' PGPASSFILE=/nonexistent sql >/dev/null 2>&1; }
@@ -196,6 +196,20 @@ survey() {
     describe_readers
     passfile=$(setting primary_conninfo | sed -n "s/.*passfile='\{0,1\}\([^' ]*\).*/\1/p")
     [ ! -r "${passfile:=$HOME/.pgpass}" ] || sed 's/^/pgpass /' "$passfile"
+}
+
+# Only reads. Arguments: the two texts of SoftwareQuery. Names of databases are percent-encoded, so that neither sh nor libpq interprets them.
+software() {
+    within=10
+    end=$(($(date +%s) + 20))
+    log_in
+    echo "select 'primary' where not pg_is_in_recovery()" | sql || exit 1
+    names=$(sql -c "select regexp_replace(encode(convert_to(datname, getdatabaseencoding()), 'hex'), '..', '%\\&', 'g') from ($1) d" </dev/null) || exit 1
+    for name in $names; do
+        [ "$(date +%s)" -lt "$end" ] || { echo "unanswered $name" && return; }
+        printf '%s\n' "set role none; set jit = off; set statement_timeout = '${within}s';" "$2" '\gexec' |
+            sql -d "postgresql:///$name" -v ON_ERROR_STOP=0 -v VERBOSITY=sqlstate -v ECHO=errors 2>&1 || echo "unanswered $name"
+    done
 }
 
 # Puts an earlier adoption aside, and saves how Patroni runs. No agent may start on these data before prepare().
@@ -397,6 +411,7 @@ start_patroni() { # [leader]
 
 case $action in
     survey) survey ;;
+    software) software "$@" ;;
     save) save ;;
     prepare) prepare "$@" ;;
     pause-patroni) find_server && patroni pause ;;

@@ -79,6 +79,59 @@ final class DoctorIT {
     }
 
     @Test
+    void comparesARunningServerWithItsData() throws Exception {
+        try (var sshd = TestSshd.start();
+                var etcd = TestEtcd.single()) {
+            var port = freePort();
+            var options = options(
+                    "etcd.endpoints = [\"%s\"], ssh { user = %s, port = %d, identity-file = \"%s\", known-hosts = \"%s\" }"
+                            .formatted(
+                                    etcd.endpoints().getFirst(),
+                                    sshd.user(),
+                                    sshd.port(),
+                                    sshd.identityFile(),
+                                    sshd.knownHostsFile()));
+            try {
+                asItsUser(sshd, """
+                        initdb -N -U postgres -E UTF8 --locale=C data
+                        pg_ctl start -D data -l log -o "-p %1$d -h 127.0.0.1 -k $PWD -F"
+                        psql -X -v ON_ERROR_STOP=1 -h "$PWD" -p %1$d -U postgres <<'SQL'
+                        CREATE DATABASE closed;
+                        ALTER DATABASE closed SET session_preload_libraries = absent;
+                        CREATE DATABASE shop;
+                        \\c shop
+                        CREATE COLLATION aged (provider = icu, locale = 'de', version = '1.0');
+                        CREATE COLLATION gone (locale = 'C.utf8');
+                        CREATE TABLE words (a text COLLATE aged UNIQUE, b text COLLATE gone UNIQUE);
+                        UPDATE pg_collation SET collcollate = 'xx_XX', collctype = 'xx_XX' WHERE collname = 'gone';
+                        \\c postgres
+                        ALTER DATABASE shop RENAME TO U&"it's a=b $x * \\00e4";
+                        SQL
+                        """.formatted(port));
+
+                assertThat(Hosts.problems(Doctor.check(options, inventory(port), Clock.systemUTC())))
+                        .filteredOn(problem -> problem.startsWith("WARNING software"))
+                        .anyMatch(problem -> problem.endsWith("ICU de, and indexes that were built with 1.0"))
+                        .anyMatch(problem -> problem.endsWith("pg-1 lacks the locale libc xx_XX"))
+                        .anyMatch(problem -> problem.endsWith("pg-1 lacks the library absent"))
+                        .anyMatch(problem -> problem.contains("the database 'closed' refuses the login"));
+            } finally {
+                asItsUser(sshd, "pg_ctl stop -D data -m immediate");
+            }
+        }
+    }
+
+    private static void asItsUser(TestSshd sshd, String script) throws Exception {
+        var whole = "cd %s; for bin in /usr/lib/postgresql/*/bin; do PATH=$bin:$PATH; done; %s"
+                .formatted(sshd.nodes(), script);
+        if (sshd.user().equals(System.getProperty("user.name"))) {
+            output("sh", "-ec", whole);
+        } else {
+            output("runuser", "-u", sshd.user(), "--", "sh", "-ec", whole);
+        }
+    }
+
+    @Test
     void checksAnEtcdWithClientCertificates() throws Exception {
         var authority = new TestAuthority(Files.createDirectory(directory.resolve("tls")));
         var identity = authority.sign("doctor");

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.matriarch.cluster.ClusterView.Row;
+import io.matriarch.fleet.internal.host.HostAccess;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.persistence.audit.AuditLog;
 import io.matriarch.persistence.backup.BackupFile;
@@ -45,6 +46,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** The real server on a free port of loopback, over clusters in memory: pg-test has a leader and a replica. */
@@ -62,6 +64,7 @@ public final class TestApi implements AutoCloseable {
     public final FakeTokens tokens;
     private final IdempotencyKeys keys;
     public final MemorySecrets secrets = new MemorySecrets();
+    public final FakeHosts hosts = new FakeHosts();
     public volatile boolean ready = true;
     public volatile Instant now = START;
     /** What every host says of a backup repository. */
@@ -105,7 +108,9 @@ public final class TestApi implements AutoCloseable {
                                 new AccessPorts(tokens, AuditLog.EMPTY),
                                 new ApiTls(Optional.of(CA), Optional.empty()),
                                 new FakePlanner(),
-                                Optional.of((_, _, _) -> CompletableFuture.completedStage(repository))))
+                                Optional.of((_, _, _) -> CompletableFuture.completedStage(repository)),
+                                Optional.empty(),
+                                Optional.of(new HostAccess(hosts, hosts, new Semaphore(0)))))
                 .toCompletableFuture()
                 .get(20, TimeUnit.SECONDS);
     }

@@ -33,6 +33,7 @@ import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -43,6 +44,7 @@ public record HostResource(
         ClusterGateway gateway, Optional<HostAccess> access, Placements placements, Journal journal, IdGenerator ids) {
 
     private static final int CHECKS_AT_ONCE = 64;
+    private static final Fault REFUSED = new Fault(409, "not-ready", "Command refused");
 
     public List<Route> routes() {
         return List.of(
@@ -108,6 +110,9 @@ public record HostResource(
 
     private HostsBody maintain(Call call, Fleet fleet) {
         var body = Bodies.read(call, HostRequests.Maintain.class);
+        if (body.hosts().stream().flatMap(List::stream).anyMatch(Objects::isNull)) {
+            throw Bodies.invalid("/hosts", "expected strings");
+        }
         var named = body.hosts()
                 .map(names ->
                         names.stream().map(fleet::named).map(FleetHost::id).toList());
@@ -148,7 +153,7 @@ public record HostResource(
                 .distinct()
                 .toList();
         if (!order.force() && !risks.isEmpty()) {
-            throw new Rejection(Fault.NOT_READY, String.join("; ", risks) + "; --force accepts that");
+            throw new Rejection(REFUSED, String.join("; ", risks) + "; --force accepts that");
         }
         return send(call, fleet, hosts, new HostRequest.Queue(order), dryRun, risks);
     }
@@ -164,10 +169,9 @@ public record HostResource(
         access.filter(_ -> order.job().isPresent()).ifPresent(hosts -> {
             switch (hosts.programs().run(host, order.operation(), HostPrograms.Action.CHECK)) {
                 case HostPrograms.Result.Done _, HostPrograms.Result.Running _ -> {}
-                case HostPrograms.Result.Failed(var why) ->
-                    throw new Rejection(Fault.NOT_READY, host.address() + ": " + why);
+                case HostPrograms.Result.Failed(var why) -> throw new Rejection(REFUSED, host.address() + ": " + why);
                 case HostPrograms.Result.Unknown(var why) ->
-                    throw new Rejection(Fault.NOT_READY, host.address() + " is unreachable: " + why);
+                    throw new Rejection(REFUSED, host.address() + " is unreachable: " + why);
             }
         });
         var risks = new ArrayList<String>();

@@ -8,6 +8,7 @@ import io.matriarch.protocol.internal.host.HostOrder;
 import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
 import io.matriarch.protocol.internal.schema.Schema;
 import java.time.Instant;
 import java.util.List;
@@ -24,6 +25,7 @@ public record HostsBody(Optional<String> operation, List<Entry> hosts, List<Stri
     /**
      * @param etcd {@code leader}, {@code member} or {@code down}, if it has a member of an etcd
      * @param etcdHosts the hosts of all members of that etcd
+     * @param differs how its collations or libraries differ from the primary's, or on the primary from what its data need
      * @param operation its last drain, maintenance or replacement, which the next fields describe
      * @param busy whether that goes on by itself
      */
@@ -39,7 +41,7 @@ public record HostsBody(Optional<String> operation, List<Entry> hosts, List<Stri
             Optional<String> differs,
             Optional<String> operation,
             Optional<String> kind,
-            Optional<String> phase,
+            @OneOf(constantsOf = HostWork.Phase.class) Optional<String> phase,
             Optional<Instant> since,
             boolean busy,
             Optional<String> successor,

@@ -155,6 +155,7 @@ etcd_facts() {
 
 say host architecture "$(uname -m)"
 say host distribution "$(sed -n 's/^ID\(_LIKE\)\{0,1\}=//p' /etc/os-release 2>/dev/null | tr -d "\"'" | tr '\n' ' ')"
+if libc=$(getconf GNU_LIBC_VERSION 2>/dev/null); then say host libc "$libc"; fi
 if grep -qsx 1 /sys/fs/selinux/enforce; then say host selinux; fi
 if [ -d /run/systemd/system ]; then say host systemd; fi
 account
