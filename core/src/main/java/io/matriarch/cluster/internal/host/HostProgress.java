@@ -40,6 +40,9 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     /** For the proxies' health checks to notice, and with consent for the synchronous set to change if it can. */
     private static final Duration FOR_PROXIES = Duration.ofSeconds(3);
 
+    /** A shorter break of another member does not end a maintenance. */
+    private static final Duration BEFORE_RECALL = Duration.ofSeconds(5);
+
     /** Comes before all other decisions, which rest on it. */
     public static Optional<ClusterEvent> software(ClusterState state, Observations seen, Instant now) {
         for (var member : state.instances().values()) {
@@ -99,6 +102,10 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
                                     : "it was promoted as the last resort"),
                     Phase.ENDED);
         }
+        var recall = whyRecalled();
+        if (recall.isPresent()) {
+            return to(work.failed(recall.get()), Phase.RETURNING);
+        }
         if (failsAtDeadline() && !context.now().isBefore(deadline())) {
             var why = work.obstacle()
                     .or(() -> whyNeeded().filter(_ -> work.phase() == Phase.LEAVING))
@@ -126,6 +133,20 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
             case RETURNING -> whenReady(member, Phase.ENDED);
             case QUEUED, PATCHING, PATCHED, REBOOTING, ENDED -> List.of();
         };
+    }
+
+    /** Between two steps of a job nothing runs on the host, so its member can stand in for one that is lost. */
+    private Optional<String> whyRecalled() {
+        var isIdle = (work.phase() == Phase.DRAINED || work.phase() == Phase.PATCHED)
+                && work.order().job().isPresent()
+                && !work.rests();
+        if (!isIdle || work.order().force() || !context.hasLasted(work.since(), BEFORE_RECALL)) {
+            return Optional.empty();
+        }
+        var isAnotherLost = context.state().instances().values().stream()
+                .anyMatch(other -> !other.id().equals(member.id())
+                        && (other.membership() == Membership.LOST || context.isLost(other.id())));
+        return new HostNeed(context, member).obstacle().filter(_ -> isAnotherLost);
     }
 
     private Optional<String> whyNeeded() {
