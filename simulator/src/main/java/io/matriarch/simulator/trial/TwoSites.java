@@ -90,7 +90,7 @@ final class TwoSites {
         }
     }
 
-    private static ClusterSpec spec(String name, int subnet, int nodes, ClusterSettings settings) {
+    static ClusterSpec spec(String name, int subnet, int nodes, ClusterSettings settings) {
         var cluster = new ClusterName(name);
         return new ClusterSpec(
                 cluster,

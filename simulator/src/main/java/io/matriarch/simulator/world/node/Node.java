@@ -5,6 +5,7 @@ import io.matriarch.agent.Pledge;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
@@ -213,6 +214,11 @@ public final class Node {
                 }
             });
         }
+    }
+
+    /** The agent that runs now surveys a host with that software. Without this call it reports none. */
+    public void survey(Software installed) {
+        process().ifPresent(running -> running.survey(installed));
     }
 
     public void killAgent() {

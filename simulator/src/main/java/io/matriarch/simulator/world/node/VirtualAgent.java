@@ -23,6 +23,8 @@ import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.internal.host.Software;
+import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.world.etcd.VirtualLease;
 import io.matriarch.simulator.world.internal.HandoverFiles;
@@ -32,9 +34,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One life of an agent's process: the production's {@link AgentDecider} in a shell that carries out its actions as
@@ -95,6 +99,8 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     private ServerSettings settings;
     private Optional<Due> due = Optional.empty();
     private Optional<Appeal> appeal = Optional.empty();
+    private JobOrders jobs = JobOrders.NONE;
+    private @Nullable Software software;
     private boolean publishing;
     private boolean heard = true;
     private boolean stepping;
@@ -283,7 +289,8 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
                 if (message instanceof ToAgent.Upgrade(var upgrade)) {
                     upgrades.receive(upgrade);
                 } else if (message instanceof ToAgent.Jobs(var orders)) {
-                    put(new Input.IntegritySeen(VirtualJobs.answer(orders)));
+                    jobs = orders;
+                    put(new Input.IntegritySeen(VirtualJobs.answer(jobs, software)));
                 } else {
                     put(new Input.Received(channel.id, message));
                 }
@@ -322,6 +329,15 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     private static void say(Channel channel, FromAgent message) {
         if (channel.open) {
             channel.peer.said(message);
+        }
+    }
+
+    /** Only a server that runs can be asked. */
+    void survey(Software installed) {
+        var found = host.postgres().isRunning() ? installed : null;
+        if (!Objects.equals(found, software)) {
+            software = found;
+            put(new Input.IntegritySeen(VirtualJobs.answer(jobs, software)));
         }
     }
 

@@ -10,6 +10,7 @@ import io.matriarch.protocol.internal.job.SideJob;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** An agent's answers about checks, drills and branches. A job succeeds as soon as the primary has prepared it; no data are modelled. */
 final class VirtualJobs {
@@ -18,7 +19,7 @@ final class VirtualJobs {
 
     private VirtualJobs() {}
 
-    static IntegrityReport answer(JobOrders orders) {
+    static IntegrityReport answer(JobOrders orders, @Nullable Software software) {
         return new IntegrityReport(
                 Optional.empty(),
                 Optional.empty(),
@@ -26,7 +27,7 @@ final class VirtualJobs {
                 orders.prepare().stream()
                         .map(job -> new Preparation(job.id(), Optional.empty(), Optional.empty()))
                         .toList(),
-                Optional.of(Software.NONE));
+                Optional.ofNullable(software));
     }
 
     private static JobStatus status(SideJob job, JobOrders orders) {
