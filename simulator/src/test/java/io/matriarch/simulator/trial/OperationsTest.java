@@ -41,7 +41,10 @@ class OperationsTest {
     void theSeedsOfTheGateGiveEveryCommand() {
         var planned = EnumSet.noneOf(OperatorCommand.class);
         var given = new HashSet<Class<?>>();
-        var all = List.of(ClusterCommand.class.getPermittedSubclasses());
+        // Work on hosts needs several clusters and their coordinator, which only HostMaintenanceTest has.
+        var all = Stream.of(ClusterCommand.class.getPermittedSubclasses())
+                .filter(command -> command != ClusterCommand.Host.class)
+                .toList();
         try (var trial = new Trial(AkkaRuntime.create())) {
             trial.run(
                     SETTINGS,
