@@ -324,6 +324,7 @@ final class Reporting {
     private static Optional<Activity> activity(Busy busy) {
         var what = switch (busy.work()) {
             case ServerWork.Initialize _ -> Optional.of("initdb");
+            case ServerWork.FindEndOfWal _ -> Optional.of(Activity.FINDING_END_OF_WAL);
             case ServerWork.Clone _ -> Optional.of("clone");
             case ServerWork.Rewind _ -> Optional.of("rewind");
             case ServerWork.Promote _ -> Optional.of("promote");
@@ -339,7 +340,6 @@ final class Reporting {
                     ServerWork.Inspect _,
                     ServerWork.Follow _,
                     ServerWork.CheckFit _,
-                    ServerWork.FindEndOfWal _,
                     ServerWork.OnStorage _,
                     ServerWork.DiscardReplaced _,
                     ServerWork.Reconfigure _ -> Optional.<String>empty();

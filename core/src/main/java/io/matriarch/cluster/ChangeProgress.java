@@ -392,8 +392,13 @@ final class ChangeProgress {
             if (!node.isAttached()) {
                 return abandon(change, "the primary became unreachable before its demotion completed");
             }
-            // One that has ended says so at once when it gives the key back.
-            if (!now.isBefore(seen.keySince().plus(timings.silence().multipliedBy(2)))) {
+            // One that has ended says so at once when it gives the key back, or is still reading its WAL.
+            var readsWal = node.word()
+                    .flatMap(AgentReport::activity)
+                    .filter(activity -> activity.what().equals(AgentReport.Activity.FINDING_END_OF_WAL))
+                    .isPresent();
+            if (!readsWal
+                    && !now.isBefore(seen.keySince().plus(timings.silence().multipliedBy(2)))) {
                 return abandon(change, "the primary's lease has expired and its PostgreSQL has not exited");
             }
         }

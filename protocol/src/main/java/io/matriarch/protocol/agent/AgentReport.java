@@ -354,7 +354,11 @@ public record AgentReport(
      * @param what a word for people: initdb, clone, rewind ...
      * @param doneBytes how much is done, when that is counted
      */
-    public record Activity(String what, Optional<Long> doneBytes, Optional<Long> totalBytes) {}
+    public record Activity(String what, Optional<Long> doneBytes, Optional<Long> totalBytes) {
+
+        /** The server has exited, and its position is not known yet. */
+        public static final String FINDING_END_OF_WAL = "find the end of WAL";
+    }
 
     /** How a work ended; {@code failure} is absent when it was done. */
     public record Outcome(OperationId operation, Optional<String> failure) {}

@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** The files in which the WAL of a data directory lies, and where it ends. */
 public final class WalFiles {
@@ -28,6 +29,9 @@ public final class WalFiles {
     private static final Pattern LABEL_START = Pattern.compile("START WAL LOCATION: ([0-9A-F]+/[0-9A-F]+)");
 
     private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
+
+    /** Of files in pg_wal, and of timelines by which pg_control could lag. */
+    private static final int MANY = 1_000;
 
     private final Path data;
 
@@ -143,11 +147,21 @@ public final class WalFiles {
      */
     static Timeline newestOnDisk(Path data, Timeline byControl) throws IOException {
         var timelines = new TreeSet<String>();
+        var listed = 0;
         try (var entries = Files.newDirectoryStream(data.resolve("pg_wal"))) {
             for (var entry : entries) {
                 var name = entry.getFileName().toString();
                 if (isSegment(name)) {
                     timelines.add(name.substring(0, 8));
+                }
+                // Writes wait for this, and a slot may retain any number of segments.
+                if (++listed == MANY
+                        && IntStream.rangeClosed(1, MANY)
+                                .noneMatch(later -> historyOf(data, new Timeline(byControl.value() + later))
+                                                .toFile()
+                                                .length()
+                                        > 0)) {
+                    break;
                 }
             }
         }
