@@ -140,7 +140,9 @@ final class StandbyChoice {
 
     private static String whyGone(
             ClusterState state, InstanceId id, SortedSet<InstanceId> available, SortedSet<InstanceId> inZones) {
-        if (isDrained(state, id)) {
+        if (state.instance(id)
+                .filter(member -> member.hostOrNone().phase().isOutOfService())
+                .isPresent()) {
             return " is being drained";
         }
         if (available.contains(id)) {

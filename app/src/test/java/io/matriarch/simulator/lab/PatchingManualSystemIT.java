@@ -99,7 +99,7 @@ final class PatchingManualSystemIT {
         fleet.run("host drain pg-test-4").orThrow();
         fleet.run("remove pg-test pg-test-4").orThrow();
         fleet.hosts.run(4, """
-        systemctl stop matriarch-etcd; rm -r /var/lib/matriarch-etcd; touch /var/lib/matriarch/pg-test-4/data/kept
+        systemctl stop matriarch-etcd; rm -r {/var/lib,/etc}/matriarch-etcd; touch /var/lib/matriarch/pg-test-4/data/kept
         device=$(ip -o address show to %1$s | awk '{ print $2 }')
         ip address del %1$s/24 dev $device; ip address add %2$s/24 dev $device""".formatted(fleet.address(4), fleet.address(5))).orThrow();
         editInventory(text -> text.replace(fleet.address(4), fleet.address(5)));

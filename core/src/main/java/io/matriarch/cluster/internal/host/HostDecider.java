@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.OwnAccord;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
@@ -44,7 +45,11 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
         return switch (request) {
             case HostRequest.Queue(var order) ->
                 busy().or(() -> obstacle(order)).orElseGet(() -> accepted(begun(order, Phase.QUEUED)));
-            case HostRequest.Replace replace -> busy().orElseGet(() -> replace(replace));
+            case HostRequest.Replace replace ->
+                busy().filter(_ -> !context.isLost(instance)
+                                || work().flatMap(work -> work.order().successor())
+                                        .isPresent())
+                        .orElseGet(() -> replace(replace));
             case HostRequest.Advance(var operation, var phase) -> at(operation, phase, this::advance);
             case HostRequest.Wait(var operation, var phase, var why) ->
                 at(operation, phase, work -> accepted(work.heldUpBy(why)));
@@ -76,7 +81,7 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
         var reboots = work.failure().isEmpty()
                 && work.order().job().filter(HostJob::reboot).isPresent();
         return switch (work.phase()) {
-            case QUEUED -> obstacle(work.order()).orElseGet(() -> leave(work));
+            case QUEUED -> obstacle(work.order()).or(this::unsurveyed).orElseGet(() -> leave(work));
             case DRAINED -> obstacle(work.order()).orElseGet(() -> accepted(work.in(Phase.PATCHING, context.now())));
             case PATCHING -> accepted(work.in(reboots ? Phase.PATCHED : Phase.RETURNING, context.now()));
             case PATCHED -> obstacle(work.order()).orElseGet(() -> accepted(work.in(Phase.REBOOTING, context.now())));
@@ -116,6 +121,9 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
                 old.role().mayLead() ? DeclaredRole.REPLICA : old.role(),
                 old.tags(),
                 own);
+        if (!need().member().integrityOrNone().jobs().isEmpty() && !context.isLost(instance)) {
+            return notReady(instance + " has a check, a drill or a branch");
+        }
         if (context.state().isLedBy(instance) && !context.seen().node(instance).isAttached()) {
             return notReady("its primary %s is unreachable, so there is nothing to clone".formatted(instance));
         }
@@ -159,6 +167,16 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
             return Optional.of(notReady("its major upgrade has not ended"));
         }
         return need().obstacle().filter(_ -> !order.force()).map(this::notReady);
+    }
+
+    /** An agent of an earlier release would neither stop its server nor let it return. */
+    private Optional<Decision> unsurveyed() {
+        var node = context.seen().node(instance);
+        return node.word()
+                .filter(report -> report.postgres().state() == PostgresReport.ServerState.RUNNING
+                        && node.storage().integrityOrNone().software().isEmpty()
+                        && !work().orElseThrow().order().force())
+                .map(_ -> notReady("the agent of %s has not reported on its host yet".formatted(instance)));
     }
 
     private Optional<Decision> busy() {

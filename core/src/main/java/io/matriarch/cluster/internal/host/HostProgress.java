@@ -112,6 +112,13 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
                     .orElse("it has waited in vain for " + waitsFor());
             return to(work.failed(why), Phase.RETURNING);
         }
+        if ((work.phase() == Phase.PATCHING || work.phase() == Phase.RETURNING)
+                && work.failure().isEmpty()
+                && !context.now().isBefore(deadline())) {
+            // This host goes on, but the others must not begin whenever somebody has repaired it.
+            return List.of(new HostWorkChanged(
+                    member.id(), work.failed("it has waited too long for " + waitsFor()), context.now()));
+        }
         return switch (work.phase()) {
             case BUILDING ->
                 successor()

@@ -7,6 +7,7 @@ import io.matriarch.protocol.internal.host.HostWork.Phase;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ public final class Waves {
     public static final String NOT_BEGUN = "not begun";
 
     private static final int MOST_AT_ONCE = 16;
+    private static final int TURN_SECONDS = 5;
 
     /** An operation in which no host could begin for this long ends, so that it does not go on at a time that nobody has chosen. */
     private static final Duration STANDSTILL = Duration.ofHours(1);
@@ -69,7 +71,20 @@ public final class Waves {
         var stop = whyStopped(operation, now);
         var most = operation.stream().anyMatch(host -> host.phase() == Phase.ENDED) ? MOST_AT_ONCE : 1;
         var begun = new TreeSet<ClusterName>();
-        for (var host : operation.stream().filter(FleetHost::isBusy).toList()) {
+        // A cluster that has refused must not take the place of one that can begin.
+        var refusing = operation.stream()
+                .filter(host ->
+                        host.phase() == Phase.QUEUED && workOn(host).obstacle().isPresent())
+                .map(host -> host.cluster().name())
+                .distinct()
+                .toList();
+        Comparator<FleetHost> inTurns = Comparator.comparingInt(host -> refusing.contains(
+                        host.cluster().name())
+                ? Math.floorMod(
+                        refusing.indexOf(host.cluster().name()) + now.getEpochSecond() / TURN_SECONDS, refusing.size())
+                : -1);
+        for (var host :
+                operation.stream().filter(FleetHost::isBusy).sorted(inTurns).toList()) {
             var work = workOn(host);
             var hasJob = work.order().job().isPresent();
             switch (work.phase()) {
@@ -113,9 +128,15 @@ public final class Waves {
     /** One host of each cluster and of each etcd at a time, and one zone. */
     private boolean fitsInWave(FleetHost host, int most) {
         var wave = away.stream()
-                .filter(other -> workOn(other).order().job().isPresent() && other.isBusy())
+                .filter(other -> workOn(other).order().job().isPresent()
+                        && workOn(other).failure().isEmpty())
                 .toList();
-        return wave.size() < most
+        return wave.stream()
+                                .filter(other -> workOn(other)
+                                        .order()
+                                        .equals(workOn(host).order()))
+                                .count()
+                        < most
                 && wave.stream()
                         .allMatch(other ->
                                 !other.cluster().name().equals(host.cluster().name())
