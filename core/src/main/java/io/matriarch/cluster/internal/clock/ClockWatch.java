@@ -2,6 +2,7 @@ package io.matriarch.cluster.internal.clock;
 
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.cluster.internal.common.HostAge;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.event.ClockCorrected;

@@ -4,7 +4,6 @@ import io.matriarch.cluster.internal.Admission;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.common.MemberNames;
-import io.matriarch.persistence.backup.Progress;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
