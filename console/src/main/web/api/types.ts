@@ -936,6 +936,7 @@ export interface ReplayedHostOrder {
   job?: ReplayedHostJob;
   successor?: InstanceId;
   force: boolean;
+  forcesEtcd: boolean;
 }
 
 export interface ReplayedHostState {

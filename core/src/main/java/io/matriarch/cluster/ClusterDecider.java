@@ -154,7 +154,10 @@ public final class ClusterDecider {
         return switch (command) {
             case ClusterCommand.Apply c -> converge(c.spec());
             case ClusterCommand.AddInstance c -> add(c.instance());
-            case ClusterCommand.RemoveInstance c -> removeInstance(c);
+            case ClusterCommand.RemoveInstance c ->
+                new HostDecider(new DecisionContext(state, seen, now, ids), c.instance())
+                        .underMaintenance()
+                        .orElseGet(() -> removeInstance(c));
             case ClusterCommand.RemoveCluster c -> removeCluster(c);
             case ClusterCommand.Adopt _, ClusterCommand.Release _ -> HandoverCommands.start(state, command, now, ids);
             case ClusterCommand.Switchover c ->

@@ -5,6 +5,7 @@ import io.matriarch.failover.Timings;
 import io.matriarch.fleet.internal.host.HostPrograms;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.host.Standing;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,8 @@ record SshHostPrograms(SshConnector connector, AgentInstallation installation) i
         var arguments = List.of(
                 AgentHost.home(installation, host.id()),
                 operation.value(),
-                action.name().toLowerCase(Locale.ROOT));
+                action.name().toLowerCase(Locale.ROOT),
+                host.work().flatMap(HostWork::failure).isPresent() ? "await" : "start");
         try (var session = connector.connectAside(profile)) {
             var answer = session.feed(SCRIPT, arguments, new byte[0], TIMEOUT);
             if (!answer.succeeded()) {

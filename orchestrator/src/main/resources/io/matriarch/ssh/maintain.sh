@@ -1,4 +1,4 @@
-# One step of a host's maintenance: HOME OPERATION check|command|upgrade|reboot
+# One step of a host's maintenance: HOME OPERATION check|command|upgrade|reboot start|await
 # It may be repeated at any time, and prints "done", "running" or "failed WHY".
 # shellcheck shell=sh
 set -eu
@@ -35,14 +35,19 @@ reboot_host() {
     fi
     if [ "$(cat boot)" != "$now" ]; then
         echo "done"
-    else
-        sudo -n "$program" reboot >>log 2>&1 || true
+    elif [ -e rebooting ] || sudo -n "$program" reboot >>log 2>&1 || ! systemctl is-system-running | grep -qx 'running\|degraded'; then
+        : >rebooting
         echo running
+    else
+        echo "failed the reboot was refused; see $directory/log on that host"
     fi
 }
 
+if [ "$action" = reboot ]; then begun=boot; else begun=log; fi
 if [ "$action" = check ]; then
     sudo -n "$program" check 2>/dev/null && echo "done" || echo "failed sudo does not run $program; run matriarch prepare"
+elif [ "$4" = await ] && [ ! -e "$directory/$begun" ]; then
+    echo "done"
 else
     umask 077
     mkdir -p "$directory"

@@ -309,6 +309,11 @@ final class Haproxy {
         }
         // A session that stays on this host's pooler outlives the reboot of the primary's host.
         leaderPort(situation, service)
+                .filter(_ -> config.settings()
+                        .around()
+                        .pooler()
+                        .filter(Hop::hasSessionPooling)
+                        .isEmpty())
                 .filter(_ -> config.members().stream()
                         .anyMatch(member -> member.rebootsSoon().isPresent()))
                 .ifPresent(port -> body(

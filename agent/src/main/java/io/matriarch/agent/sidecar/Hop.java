@@ -70,7 +70,7 @@ enum Hop {
         return limit < 2 ? limit : (int) ((long) limit * eighths / SERVER.eighths);
     }
 
-    private static boolean hasSessionPooling(PoolerSpec pooler) {
+    static boolean hasSessionPooling(PoolerSpec pooler) {
         return pooler.mode() == PoolMode.SESSION
                 || Stream.concat(
                                 pooler.databases().stream().map(PooledDatabase::mode),

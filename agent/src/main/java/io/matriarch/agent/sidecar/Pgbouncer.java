@@ -139,7 +139,7 @@ final class Pgbouncer {
         settings.putAll(hop.settings(pooler));
         settings.putAll(site.isPresent() ? tls.towardsOtherSite() : tls.settings(server));
         var connection = site.map(other -> connection(other.address().value(), other.port()))
-                .or(() -> server.flatMap(this::connection));
+                .or(() -> server.flatMap(member -> connection(member, port)));
         files.put(CONFIGURATION, configuration(connection, hop, settings) + peers(port));
         files.put("users.txt", users());
         var leads = name.equals(OF_LEADER) || situation.leader().equals(Optional.of(config.instance()));
@@ -161,7 +161,7 @@ final class Pgbouncer {
      * The way to a server: the unix socket to the one on this node, and to another the pooler that can hold its clients. None to one that
      * has been removed.
      */
-    private Optional<String> connection(InstanceId server) {
+    private Optional<String> connection(InstanceId server, int poolerPort) {
         var config = situation.config();
         if (server.equals(config.instance())) {
             return Optional.of(
@@ -170,7 +170,7 @@ final class Pgbouncer {
         return config.members().stream()
                 .filter(member -> member.instance().equals(server))
                 .findFirst()
-                .map(member -> connection(member.address().value(), pooler.leaderPort()));
+                .map(member -> connection(member.address().value(), poolerPort));
     }
 
     private Home home() {

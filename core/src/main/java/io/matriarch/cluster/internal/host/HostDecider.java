@@ -3,6 +3,7 @@ package io.matriarch.cluster.internal.host;
 import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.common.OwnAccord;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -49,6 +50,7 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
                 busy().filter(_ -> !context.isLost(instance)
                                 || work().flatMap(work -> work.order().successor())
                                         .isPresent())
+                        .or(this::underMaintenance)
                         .orElseGet(() -> replace(replace));
             case HostRequest.Advance(var operation, var phase) -> at(operation, phase, this::advance);
             case HostRequest.Wait(var operation, var phase, var why) ->
@@ -121,17 +123,16 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
                 old.role().mayLead() ? DeclaredRole.REPLICA : old.role(),
                 old.tags(),
                 own);
-        if (!need().member().integrityOrNone().jobs().isEmpty() && !context.isLost(instance)) {
-            return notReady(instance + " has a check, a drill or a branch");
-        }
         if (context.state().isLedBy(instance) && !context.seen().node(instance).isAttached()) {
             return notReady("its primary %s is unreachable, so there is nothing to clone".formatted(instance));
         }
-        return after(
-                new ClusterCommand.AddInstance(spec),
-                begun(
-                        new HostOrder(context.ids().next(), Optional.empty(), Optional.of(spec.id()), true),
-                        Phase.BUILDING));
+        var building = begun(
+                new HostOrder(context.ids().next(), Optional.empty(), Optional.of(spec.id()), true), Phase.BUILDING);
+        var isBuilt = context.state()
+                .instance(spec.id())
+                .filter(built -> built.spec().address().equals(spec.address()))
+                .isPresent();
+        return isBuilt ? accepted(building) : after(new ClusterCommand.AddInstance(spec), building);
     }
 
     private Decision undrain() {
@@ -166,6 +167,14 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
         if (context.state().majorUpgrade().isPresent()) {
             return Optional.of(notReady("its major upgrade has not ended"));
         }
+        if (order.successor().isPresent()
+                && !need().member().integrityOrNone().jobs().isEmpty()
+                && !context.isLost(instance)) {
+            return Optional.of(notReady(instance + " has a check, a drill or a branch"));
+        }
+        if (order.job().isPresent() && !ClusterCondition.isCalm(context.state())) {
+            return Optional.of(notReady("it has no healthy primary"));
+        }
         return need().obstacle().filter(_ -> !order.force()).map(this::notReady);
     }
 
@@ -177,6 +186,15 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
                         && node.storage().integrityOrNone().software().isEmpty()
                         && !work().orElseThrow().order().force())
                 .map(_ -> notReady("the agent of %s has not reported on its host yet".formatted(instance)));
+    }
+
+    /** Without the record of a host that its patch has broken, the next host would get the same patch. */
+    public Optional<Decision> underMaintenance() {
+        return work().filter(work -> work.order().job().isPresent()
+                        && work.phase().isOutOfService()
+                        && work.failure().isEmpty())
+                .map(_ -> notReady(
+                        "the host of %s is being maintained; run `matriarch host abort` first".formatted(instance)));
     }
 
     private Optional<Decision> busy() {

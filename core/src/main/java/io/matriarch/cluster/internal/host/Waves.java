@@ -111,6 +111,7 @@ public final class Waves {
     private static Optional<String> whyStopped(List<FleetHost> operation, Instant now) {
         var standsStill = operation.stream()
                 .allMatch(host -> !host.phase().isOutOfService()
+                        && workOn(host).order().successor().isEmpty()
                         && now.isAfter(workOn(host).since().plus(STANDSTILL)));
         return operation.stream()
                 .filter(host -> workOn(host).failure().isPresent())
@@ -134,7 +135,8 @@ public final class Waves {
         return wave.stream()
                                 .filter(other -> workOn(other)
                                         .order()
-                                        .equals(workOn(host).order()))
+                                        .operation()
+                                        .equals(workOn(host).order().operation()))
                                 .count()
                         < most
                 && wave.stream()
@@ -150,7 +152,7 @@ public final class Waves {
     }
 
     private Optional<Step> proceed(FleetHost host) {
-        var obstacle = obstacle(host).filter(_ -> !workOn(host).order().force());
+        var obstacle = obstacle(host).filter(_ -> !workOn(host).order().forcesEtcd());
         if (obstacle.isPresent()) {
             return heldUp(host, obstacle.get()).map(request -> new Step.Ask(host, request));
         }

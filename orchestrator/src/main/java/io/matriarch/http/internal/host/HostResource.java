@@ -20,6 +20,7 @@ import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.internal.HostRequests;
 import io.matriarch.http.wire.internal.HostsBody;
 import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.IdGenerator;
@@ -33,11 +34,14 @@ import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /** Lists, drains, maintains and replaces hosts. A command only queues the work in the hosts' clusters. */
 public record HostResource(
@@ -105,7 +109,7 @@ public record HostResource(
     private HostsBody undrain(Call call, Fleet fleet) {
         var host = fleet.named(Bodies.read(call, HostRequests.Undrain.class).host());
         fleet.requireScope(host);
-        return send(call, fleet, List.of(host), new HostRequest.Undrain(), false, List.of());
+        return send(call, fleet, List.of(host), _ -> new HostRequest.Undrain(), false, List.of());
     }
 
     private HostsBody maintain(Call call, Fleet fleet) {
@@ -143,23 +147,37 @@ public record HostResource(
                 body.dryRun().orElse(false));
     }
 
-    /** Checks every host before it queues any. */
+    /** Checks every host before it queues any. Consent covers only the hosts for which a risk is shown now. */
     private HostsBody queue(Call call, Fleet fleet, List<FleetHost> hosts, HostOrder order, boolean dryRun) {
         hosts.forEach(fleet::requireScope);
         var waves = new Waves(fleet.hosts(), fleet.etcds());
-        var risks = hosts.stream()
-                .gather(Gatherers.mapConcurrent(CHECKS_AT_ONCE, host -> check(call, host, order, waves)))
-                .flatMap(List::stream)
+        var ofClusters = new TreeMap<InstanceId, String>();
+        hosts.stream()
+                .gather(Gatherers.mapConcurrent(CHECKS_AT_ONCE, host -> Map.entry(host.id(), check(call, host, order))))
+                .forEach(found -> found.getValue().ifPresent(why -> ofClusters.put(found.getKey(), why)));
+        var risks = Stream.concat(
+                        ofClusters.values().stream(), hosts.stream().flatMap(host -> waves.obstacle(host).stream()))
                 .distinct()
                 .toList();
         if (!order.force() && !risks.isEmpty()) {
             throw new Rejection(REFUSED, String.join("; ", risks) + "; --force accepts that");
         }
-        return send(call, fleet, hosts, new HostRequest.Queue(order), dryRun, risks);
+        return send(
+                call,
+                fleet,
+                hosts,
+                host -> new HostRequest.Queue(new HostOrder(
+                        order.operation(),
+                        order.job(),
+                        order.successor(),
+                        ofClusters.containsKey(host.id()),
+                        waves.obstacle(host).isPresent())),
+                dryRun,
+                risks);
     }
 
-    /** Returns the obstacles to which one can consent, and fails for all others. */
-    private List<String> check(Call call, FleetHost host, HostOrder order, Waves waves) {
+    /** Returns the cluster's obstacle to which one can consent, and fails for all others. */
+    private Optional<String> check(Call call, FleetHost host, HostOrder order) {
         Function<Boolean, CommandAnswer> preview = force -> ask(
                 call,
                 host,
@@ -174,12 +192,9 @@ public record HostResource(
                     throw new Rejection(REFUSED, host.address() + " is unreachable: " + why);
             }
         });
-        var risks = new ArrayList<String>();
-        if (preview.apply(false) instanceof CommandAnswer.Refused(Refusal.NotReady(var _, var why))) {
-            risks.add(why);
-        }
-        waves.obstacle(host).ifPresent(risks::add);
-        return risks;
+        return preview.apply(false) instanceof CommandAnswer.Refused(Refusal.NotReady(var _, var why))
+                ? Optional.of(why)
+                : Optional.empty();
     }
 
     private HostsBody replace(Call call, Fleet fleet) {
@@ -198,12 +213,19 @@ public record HostResource(
             throw Bodies.invalid("/address", "expected the unicast address of a host, not " + address);
         }
         var cluster = old.cluster();
-        var successor = cluster.name()
+        var next = cluster.name()
                 .instance(cluster.instances().keySet().stream()
                                 .mapToInt(InstanceId::seq)
                                 .max()
                                 .orElseThrow()
                         + 1);
+        // A replacement that has failed goes on with the member that it has built.
+        var successor = old.work()
+                .flatMap(work -> work.order().successor())
+                .flatMap(cluster::instance)
+                .filter(built -> built.spec().address().equals(address))
+                .map(InstanceState::id)
+                .orElse(next);
         var warnings = cluster
                 .settings()
                 .around()
@@ -221,7 +243,7 @@ public record HostResource(
                                 call,
                                 fleet,
                                 List.of(old),
-                                new HostRequest.Replace(successor, address),
+                                _ -> new HostRequest.Replace(successor, address),
                                 body.dryRun().orElse(false),
                                 warnings)))
                 .toCompletableFuture()
@@ -230,11 +252,16 @@ public record HostResource(
 
     /** Answers with the hosts as the request leaves them, or would. */
     private HostsBody send(
-            Call call, Fleet fleet, List<FleetHost> hosts, HostRequest request, boolean dryRun, List<String> warnings) {
+            Call call,
+            Fleet fleet,
+            List<FleetHost> hosts,
+            Function<FleetHost, HostRequest> request,
+            boolean dryRun,
+            List<String> warnings) {
         var changed = new ArrayList<FleetHost>();
         var operation = Optional.<OperationId>empty();
         for (var host : hosts) {
-            var answer = ask(call, host, request, dryRun);
+            var answer = ask(call, host, request.apply(host), dryRun);
             if (answer instanceof CommandAnswer.Refused(var refusal) && operation.isPresent()) {
                 throw new Rejection(
                         Fault.of(refusal),

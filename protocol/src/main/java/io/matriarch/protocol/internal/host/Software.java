@@ -22,6 +22,9 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
 
     public static final Software NONE = new Software(new TreeMap<>(), List.of(), false);
 
+    /** What is missing where a database refuses every login. Its name follows. */
+    public static final String FOR_LOGIN = "locale or a library of database ";
+
     /** Of each kind, so that reports and the state stay small. */
     private static final int MOST = 64;
 

@@ -89,7 +89,9 @@ public record Standing(ClusterState state, InstanceState member) {
         }
         return sortsDifferently()
                 ? Optional.of(MemberStatus.SORTS_DIFFERENTLY)
-                : Optional.of(MemberStatus.WITHDRAWN).filter(_ -> phase.isOutOfService());
+                : Optional.of(MemberStatus.WITHDRAWN)
+                        .filter(_ -> phase.isOutOfService()
+                                || differences().stream().anyMatch(what -> what.contains(Software.FOR_LOGIN)));
     }
 
     private Software software() {

@@ -112,7 +112,7 @@ public final class SoftwareSurvey {
                 when state.matches("22023|XX000|58P01|42501") -> {
                     LOG.debug("cannot survey database {}: {}", database, why);
                     // What is known of its collations stays.
-                    var missing = "missing|locale or a library of database " + database.replace('|', '_');
+                    var missing = "missing|" + Software.FOR_LOGIN + database.replace('|', '_');
                     yield Optional.of(Stream.concat(rows.getOrDefault(database, List.of()).stream(), Stream.of(missing))
                             .distinct()
                             .toList());
