@@ -87,7 +87,8 @@ final class HostMaintenanceSystemIT {
         var boots = IntStream.rangeClosed(1, 6)
                 .mapToObj(host -> fleet.hosts.run(host, install + BOOT).orThrow())
                 .toList();
-        var maintenance = CompletableFuture.supplyAsync(() -> fleet.run("host maintain --upgrade-packages --reboot"));
+        var maintenance = CompletableFuture.supplyAsync(
+                () -> fleet.run("host maintain --upgrade-packages --reboot"), Thread::startVirtualThread);
         SystemdFleet.await(() ->
                 maintenance.isDone() || fleet.hosts.run(1, "test -e /root/ran").exitCode() == 0);
         fleet.restartOrchestrator();

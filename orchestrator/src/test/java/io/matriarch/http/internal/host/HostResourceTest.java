@@ -70,7 +70,7 @@ final class HostResourceTest {
         assertThat(queued()).isEmpty();
 
         assertThat(post("drain", "{'host':'pg-test-2','force':true}", 200)).contains("would lose its majority");
-        assertThat(queued()).singleElement().matches(HostResourceTest::isForced);
+        assertThat(queued()).singleElement().asString().contains("force=false, forcesEtcd=true");
     }
 
     @Test
