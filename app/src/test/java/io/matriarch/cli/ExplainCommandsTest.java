@@ -140,7 +140,7 @@ class ExplainCommandsTest {
         assertThat(matriarch("sla", "pg-test", "--since", "1h", "--until", "2h").err())
                 .contains("until must not be before since");
         assertThat(matriarch("events", "pg-test", "--type", "fail").err())
-                .contains("--type 'fail'", "failover, handover, instance");
+                .contains("--type 'fail'", "failover, handover, host, instance");
         assertThat(matriarch("switchover", "pg-test", "--output", "json").exitCode())
                 .isEqualTo(2);
         assertThat(api.clusters.commands()).isEmpty();

@@ -394,6 +394,7 @@ final class ChangeProgress {
             }
             // One that has ended says so at once when it gives the key back, or is still reading its WAL.
             var readsWal = node.word()
+                    .filter(_ -> node.reportedAfter(now.minus(timings.silence())))
                     .flatMap(AgentReport::activity)
                     .filter(activity -> activity.what().equals(AgentReport.Activity.FINDING_END_OF_WAL))
                     .isPresent();

@@ -52,6 +52,19 @@ final class SoftwareSurveyIT {
         }
     }
 
+    /** Needs no ICU, so it runs on every build of PostgreSQL. */
+    @Test
+    void findsTheLocaleOfADatabase() {
+        try (var herd = Herd.of(1)) {
+            herd.bootstrap(1);
+            herd.member(1)
+                    .execute("CREATE DATABASE shop TEMPLATE template0 LOCALE 'C.UTF-8'", "CREATE EXTENSION citext");
+            var found = survey(herd.member(1)).found().orElseThrow();
+            assertThat(found.collations()).containsOnlyKeys("libc C.UTF-8");
+            assertThat(found.unlikeItsData()).isEmpty();
+        }
+    }
+
     private static SoftwareSurvey survey(Herd.Animal server) {
         var survey = new SoftwareSurvey(
                 server.home(), new ServerFiles(Herd.account()), new Waiting(Ticker.system(), Pause.real()));
