@@ -101,7 +101,8 @@ def measure_reboots(product: Path, runs: int) -> None:
         login = ["--ssh-user=admin", f"--ssh-key={keys}/admin_key"]
         call(*matriarch, "prepare", str(inventory), f"--config={config}", *login)
         output = cleanup.enter_context(log.open("w"))
-        server = subprocess.Popen([*matriarch, "server", f"--config={config}"], stdout=output, stderr=output)
+        start = [*matriarch, "server", f"--config={config}"]
+        server = subprocess.Popen(start, cwd=directory, stdout=output, stderr=output)
         cleanup.enter_context(server)
         cleanup.callback(server.kill)
         if not wait_until(lambda: "ready, 0 clusters" in log.read_text(), 120):

@@ -98,7 +98,6 @@ public final class LocalPostgres implements PostgresServer {
 
     private final Home home;
     private final Ticker ticker;
-    private final InstantSource clock;
     private final Waiting waiting;
     private final ServerFiles files;
     private final Installation installation;
@@ -164,7 +163,7 @@ public final class LocalPostgres implements PostgresServer {
         this.extensions = extensions;
         this.settings = settings;
         this.ticker = ticker;
-        this.clock = clock;
+
         waiting = new Waiting(ticker, pause);
         files = new ServerFiles(account);
         quarantineDue = waiting.deadline(Quarantine.AGE_STEP);

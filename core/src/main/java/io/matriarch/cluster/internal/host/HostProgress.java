@@ -124,7 +124,11 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
                 successor()
                         .map(other -> whenReady(other, Phase.QUEUED))
                         .orElseGet(() -> to(work.failed("its successor was removed"), Phase.ENDED));
-            case SWITCHING -> to(work, Phase.LEAVING);
+            // Leaving reconfigures every member, which must not compete with the clients that were held.
+            case SWITCHING ->
+                context.hasLasted(context.state().leader().orElseThrow().since(), FOR_PROXIES)
+                        ? to(work, Phase.LEAVING)
+                        : List.of();
             case LEAVING ->
                 drain(context, member)
                         .map(clients -> context.isLost(member.id())

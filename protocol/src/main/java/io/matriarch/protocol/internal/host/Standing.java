@@ -90,7 +90,7 @@ public record Standing(ClusterState state, InstanceState member) {
         return sortsDifferently()
                 ? Optional.of(MemberStatus.SORTS_DIFFERENTLY)
                 : Optional.of(MemberStatus.WITHDRAWN)
-                        .filter(_ -> phase.isOutOfService()
+                        .filter(_ -> phase.isWithin(HostWork.Phase.LEAVING, HostWork.Phase.RETURNING)
                                 || differences().stream().anyMatch(what -> what.contains(Software.FOR_LOGIN)));
     }
 
