@@ -26,17 +26,17 @@ import org.junit.jupiter.api.io.TempDir;
 final class PatchingManualSystemIT {
 
     /** In place of another Debian: a libc with another version, and a locale that sorts by code points. */
-    private static final String NEW_SYSTEM = """
-        cp /usr/lib/locale/C.utf8/LC_COLLATE /usr/lib/locale/en_US.utf8/
-        sed -i 's/\\([ \\x00]\\)2\\.36\\x00/\\12.41\\x00/g' /lib/*/libc.so.6""";
+    private static final String NEW_VERSION = "sed -i 's/\\([ \\x00]\\)2\\.36\\x00/\\12.41\\x00/g' /lib/*/libc.so.6";
+
+    private static final String NEW_ORDER = "cp /usr/lib/locale/C.utf8/LC_COLLATE /usr/lib/locale/en_US.utf8/";
 
     @SuppressWarnings("NullAway.Init") // set in build
     private SystemdFleet fleet;
 
     @BeforeAll
     void build(@TempDir Path directory) throws IOException {
-        fleet = new SystemdFleet(75, 4, 12, directory);
-        for (var host = 1; host <= 4; host++) {
+        fleet = new SystemdFleet(75, 5, 12, directory);
+        for (var host = 1; host <= 5; host++) {
             fleet.hosts
                     .run(
                             host,
@@ -68,7 +68,7 @@ final class PatchingManualSystemIT {
 
     @Test
     @Order(2)
-    void aCommandThatFailsStopsTheOtherHosts() {
+    void aFailureOrAnAbortStopsTheOtherHosts() {
         fleet.hosts.run(1, "ln -s /bin/false /etc/matriarch-maintain").orThrow();
         var failed = fleet.run("host maintain --reboot");
         assertThat(failed.exitCode()).isOne();
@@ -76,38 +76,63 @@ final class PatchingManualSystemIT {
                 .contains("drained: the command exited with 1", "not begun")
                 .doesNotContain("rebooting");
         fleet.run("host undrain pg-test-1").orThrow();
+
+        fleet.hosts
+                .run(
+                        1,
+                        "rm /etc/matriarch-maintain; printf '#!/bin/sh\\nmkfifo /run/go; cat /run/go\\n' | install /dev/stdin /etc/matriarch-maintain")
+                .orThrow();
+        fleet.run("host maintain --reboot --no-wait").orThrow();
+        SystemdFleet.await(() -> fleet.hosts.run(1, "test -p /run/go").exitCode() == 0);
+        fleet.run("host abort").orThrow();
+        assertThat(fleet.get("/v1/hosts")).contains("\"patching\"");
+        fleet.hosts.run(1, "echo >/run/go").orThrow();
+        SystemdFleet.await(() -> fleet.get("/v1/hosts").split("\"ended\"", -1).length == 4);
+        assertThat(fleet.get("/v1/clusters/pg-test/events?limit=1000")).doesNotContainIgnoringCase("rebooting");
     }
 
     @Test
     @Order(3)
-    void aLostHostIsReplacedWithItsEtcdMember() throws IOException {
-        fleet.hosts.crash(1);
+    void aPrimaryAndALostHostAreReplacedWithTheirEtcdMembers() throws IOException {
+        fleet.run("switchover pg-test --candidate pg-test-1").orThrow();
+        awaitStreaming();
+        replace(1, 4);
+        if (fleet.sql(4, "postgres", "SELECT pg_is_in_recovery();").equals("f")) {
+            fleet.run("switchover pg-test").orThrow();
+            awaitStreaming();
+        }
+        fleet.hosts.crash(4);
+        replace(4, 5);
+    }
+
+    private void replace(int old, int next) throws IOException {
         assertThat(fleet.asAdmin("host replace %s %s --inventory inventory.yml"
-                                .formatted(fleet.address(1), fleet.address(4)))
+                                .formatted(fleet.address(old), fleet.address(next)))
                         .orThrow())
-                .contains(fleet.address(4) + ": { pg_seq: 4,");
-        editInventory(text -> text.replace(fleet.address(1), fleet.address(4)).replace("pg_seq: 1", "pg_seq: 4"));
+                .contains(fleet.address(next) + ": { pg_seq: " + next);
+        editInventory(text ->
+                text.replace(fleet.address(old), fleet.address(next)).replace("pg_seq: " + old, "pg_seq: " + next));
         fleet.run("apply inventory.yml").orThrow();
         assertThat(fleet.run("host list").orThrow())
-                .containsPattern("pg-test-4\\W+replica\\W+(member|leader)")
-                .doesNotContain("pg-test-1");
+                .containsPattern("pg-test-" + next + " +\\w+ +(member|leader)")
+                .doesNotContain("pg-test-" + old);
     }
 
     @Test
     @Order(4)
     void aHostKeepsItsDataAtAnotherAddress() throws IOException {
-        fleet.run("host drain pg-test-4").orThrow();
-        fleet.run("remove pg-test pg-test-4").orThrow();
-        fleet.hosts.run(4, """
-        systemctl stop matriarch-etcd; rm -r {/var/lib,/etc}/matriarch-etcd; touch /var/lib/matriarch/pg-test-4/data/kept
+        fleet.run("host drain pg-test-5").orThrow();
+        fleet.run("remove pg-test pg-test-5").orThrow();
+        fleet.hosts.run(5, """
+        systemctl stop matriarch-etcd; rm -r {/var/lib,/etc}/matriarch-etcd; touch /var/lib/matriarch/pg-test-5/data/kept
         device=$(ip -o address show to %1$s | awk '{ print $2 }')
-        ip address del %1$s/24 dev $device; ip address add %2$s/24 dev $device""".formatted(fleet.address(4), fleet.address(5))).orThrow();
-        editInventory(text -> text.replace(fleet.address(4), fleet.address(5)));
+        ip address del %1$s/24 dev $device; ip address add %2$s/24 dev $device""".formatted(fleet.address(5), fleet.address(6))).orThrow();
+        editInventory(text -> text.replace(fleet.address(5), fleet.address(6)));
         fleet.asAdmin("prepare inventory.yml --accept-new-host-keys --remove-etcd-members")
                 .orThrow();
         fleet.run("apply inventory.yml").orThrow();
         awaitStreaming();
-        fleet.hosts.run(4, "rm /var/lib/matriarch/pg-test-4/data/kept").orThrow();
+        fleet.hosts.run(5, "rm /var/lib/matriarch/pg-test-5/data/kept").orThrow();
     }
 
     @Test
@@ -121,7 +146,13 @@ final class PatchingManualSystemIT {
         var primary = fleet.sql(2, "postgres", "SELECT pg_is_in_recovery();").equals("f") ? 2 : 3;
         var next = 5 - primary;
         fleet.run("host drain pg-test-" + next).orThrow();
-        fleet.hosts.run(next, NEW_SYSTEM).orThrow();
+        fleet.hosts.run(next, NEW_VERSION).orThrow();
+        assertThat(fleet.run("host undrain pg-test-" + next).output()).contains("may sort differently");
+        fleet.run("check pg-test").orThrow();
+        SystemdFleet.await(() -> !fleet.get("/v1/hosts").contains("differently"));
+
+        fleet.run("host drain pg-test-" + next).orThrow();
+        fleet.hosts.run(next, NEW_ORDER).orThrow();
         assertThat(fleet.run("host undrain pg-test-" + next).output()).contains("sorts differently", "2.41, not 2.36");
         assertThat(fleet.run("switchover pg-test --candidate pg-test-" + next).output())
                 .contains("sorts differently");
