@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.HostSoftwareChanged;
+import io.matriarch.protocol.event.HostWorkChanged;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.host.HostOrder;
@@ -141,5 +142,29 @@ final class HostDecisionsTest {
         assertThat(scene.decide(new ClusterCommand.Switchover(Optional.of(instance(2)))))
                 .asString()
                 .contains("its host is drained");
+    }
+
+    @Test
+    void aReplacementStopsNothingOnceItsSuccessorIsRemoved() {
+        var scene = Scene.aCluster();
+        var order = new HostOrder(DRAIN, Optional.empty(), Optional.of(instance(4)), true);
+        scene.happened(new HostWorkChanged(
+                        instance(2),
+                        new HostWork(order, HostWork.Phase.LEAVING, scene.now(), Optional.empty(), Optional.empty()),
+                        scene.now()))
+                .after(Duration.ofSeconds(4))
+                .primaryAt(1, END)
+                .standbyAt(2, END)
+                .standbyAt(3, END)
+                .react();
+
+        var work = scene.state()
+                .instance(instance(2))
+                .orElseThrow()
+                .hostOrNone()
+                .work()
+                .orElseThrow();
+        assertThat(work.phase()).isEqualTo(HostWork.Phase.RETURNING);
+        assertThat(work.failure()).contains("its successor was removed");
     }
 }

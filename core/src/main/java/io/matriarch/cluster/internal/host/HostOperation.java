@@ -95,7 +95,11 @@ public record HostOperation(List<HostProgress> hosts) implements Operation {
                 work().since(),
                 host.waitsFor() + work().obstacle().map(": %s"::formatted).orElse(""),
                 host.deadline(),
-                host.failsAtDeadline() ? "it fails, and the member returns" : Progress.OVERDUE);
+                switch (work().phase()) {
+                    case PATCHING, RETURNING -> "this host goes on, and no further one begins";
+                    case BUILDING, QUEUED, SWITCHING, LEAVING, STOPPING, DRAINED, PATCHED, REBOOTING, ENDED ->
+                        host.failsAtDeadline() ? "it fails, and the member returns" : Progress.OVERDUE;
+                });
     }
 
     @Override

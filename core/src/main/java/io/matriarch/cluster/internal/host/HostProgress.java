@@ -102,6 +102,13 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
                                     : "it was promoted as the last resort"),
                     Phase.ENDED);
         }
+        if (work.order().successor().isPresent()
+                && successor().isEmpty()
+                && work.failure().isEmpty()) {
+            return to(
+                    work.failed("its successor was removed"),
+                    work.phase().isOutOfService() ? Phase.RETURNING : Phase.ENDED);
+        }
         var recall = whyRecalled();
         if (recall.isPresent()) {
             return to(work.failed(recall.get()), Phase.RETURNING);
@@ -115,15 +122,13 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
         if ((work.phase() == Phase.PATCHING || work.phase() == Phase.RETURNING)
                 && work.failure().isEmpty()
                 && !context.now().isBefore(deadline())) {
-            // This host goes on, but the others must not begin whenever somebody has repaired it.
+            // The failure ends the queue. Otherwise the next host would begin when this one is repaired.
             return List.of(new HostWorkChanged(
                     member.id(), work.failed("it has waited too long for " + waitsFor()), context.now()));
         }
         return switch (work.phase()) {
             case BUILDING ->
-                successor()
-                        .map(other -> whenReady(other, Phase.QUEUED))
-                        .orElseGet(() -> to(work.failed("its successor was removed"), Phase.ENDED));
+                successor().map(other -> whenReady(other, Phase.QUEUED)).orElse(List.of());
             // Leaving reconfigures every member, which must not compete with the clients that were held.
             case SWITCHING ->
                 context.hasLasted(context.state().leader().orElseThrow().since(), FOR_PROXIES)

@@ -25,7 +25,7 @@ public final class Waves {
     private static final int MOST_AT_ONCE = 16;
     private static final int TURN_SECONDS = 5;
 
-    /** An operation in which no host could begin for this long ends, so that it does not go on at a time that nobody has chosen. */
+    /** An operation in which no host could begin for this long ends, so that it does not go on outside its maintenance window. */
     private static final Duration STANDSTILL = Duration.ofHours(1);
 
     /** One step on a host. */
