@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -113,7 +114,8 @@ final class ServicesIT {
         lab.api().apply(inventory.toString(), declared);
         await(() -> serverOf(VIRTUAL_ADDRESS, POSTGRES).equals(leader().toString()));
         for (var replica : replicas()) {
-            await(() -> !letsIn(replica, "clerk"));
+            // The role and its rule reach a standby separately. Before both, it refuses the password.
+            await(() -> refusalOf(replica, "clerk").orElse("").contains("pg_hba.conf"));
         }
         try (var connection = ServiceClients.connect(url(leader().address(), LEADER), "live");
                 var statement = connection.createStatement()) {
@@ -396,11 +398,17 @@ final class ServicesIT {
     }
 
     private static boolean letsIn(LabHost host, String user) {
+        var refusal = refusalOf(host, user);
+        refusal.ifPresent(message -> assertThat(message).contains("pg_hba.conf"));
+        return refusal.isEmpty();
+    }
+
+    private static Optional<String> refusalOf(LabHost host, String user) {
         try (var connection = ServiceClients.connect(url(host.address(), POSTGRES), user)) {
-            return connection.isValid(0);
+            assertThat(connection.isValid(0)).isTrue();
+            return Optional.empty();
         } catch (SQLException refused) {
-            assertThat(refused.getMessage()).contains("pg_hba.conf");
-            return false;
+            return Optional.of(String.valueOf(refused.getMessage()));
         }
     }
 
