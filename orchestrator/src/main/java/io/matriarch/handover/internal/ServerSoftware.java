@@ -19,9 +19,6 @@ public record ServerSoftware(InstanceId instance, boolean isPrimary, Software so
     public static final String ACTION = "software";
     public static final List<String> ARGUMENTS = List.of(SoftwareQuery.DATABASES, SoftwareQuery.STATEMENTS);
 
-    /** The SQLSTATEs of a locale that the host lacks: for libc, and for a build without ICU. */
-    private static final List<String> NO_LOCALE = List.of("22023", "0A000");
-
     /** For a statement that fails, psql prints the SQLSTATE and then the statement, which ends in the row for a missing locale. */
     public static ServerSoftware of(InstanceId instance, List<String> lines) {
         var rows = new ArrayList<String>();
@@ -37,7 +34,7 @@ public record ServerSoftware(InstanceId instance, boolean isPrimary, Software so
                 gaps.add("a query has failed with SQLSTATE " + line.substring(line.length() - 5));
             } else if (line.matches(".* -- missing\\|[ -{]*")
                     && !gaps.isEmpty()
-                    && NO_LOCALE.stream().anyMatch(gaps.getLast()::endsWith)) {
+                    && SoftwareQuery.NO_LOCALE.stream().anyMatch(gaps.getLast()::endsWith)) {
                 gaps.removeLast();
                 rows.add(line.substring(line.lastIndexOf("missing|")));
             }

@@ -1,5 +1,7 @@
 package io.matriarch.protocol.internal.host;
 
+import java.util.List;
+
 /** The SQL behind {@link Software}, for agents and for psql. It only reads, needs a superuser, and runs on a standby. */
 public final class SoftwareQuery {
 
@@ -58,6 +60,9 @@ public final class SoftwareQuery {
           FROM labelled ORDER BY label LIMIT 64)
         UNION ALL (SELECT format('SELECT %L', 'missing|' || regexp_replace(left(what, 100), '[^ -{]', '_', 'g')) FROM missing ORDER BY 1 LIMIT 64)
         """;
+
+    /** The SQLSTATEs of a locale that the host lacks: for libc, and for a build without ICU. */
+    public static final List<String> NO_LOCALE = List.of("22023", "0A000");
 
     private SoftwareQuery() {}
 }

@@ -37,9 +37,6 @@ public final class SoftwareSurvey {
     /** With many databases, the pause is this many times as long as the survey. */
     private static final int PAUSE_FACTOR = 200;
 
-    /** The SQLSTATEs of a locale that the host lacks: for libc, and for a build without ICU. */
-    private static final List<String> NO_LOCALE = List.of("22023", "0A000");
-
     private final Home home;
     private final ServerFiles files;
     private final Waiting waiting;
@@ -138,7 +135,7 @@ public final class SoftwareSurvey {
             try {
                 rows.addAll(Sql.values(connection, statement));
             } catch (SQLException e) {
-                if (!NO_LOCALE.contains(String.valueOf(e.getSQLState()))) {
+                if (!SoftwareQuery.NO_LOCALE.contains(String.valueOf(e.getSQLState()))) {
                     throw e;
                 }
                 rows.add(statement.substring(statement.lastIndexOf("missing|")));
