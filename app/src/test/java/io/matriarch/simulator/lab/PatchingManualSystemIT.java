@@ -148,8 +148,12 @@ final class PatchingManualSystemIT {
         fleet.run("host drain pg-test-" + next).orThrow();
         fleet.hosts.run(next, NEW_VERSION).orThrow();
         assertThat(fleet.run("host undrain pg-test-" + next).output()).contains("may sort differently");
+        assertThat(fleet.get("/v1/hosts")).contains("\"differs\"");
         fleet.run("check pg-test").orThrow();
-        SystemdFleet.await(() -> !fleet.get("/v1/hosts").contains("differently"));
+        SystemdFleet.await(() -> {
+            var hosts = fleet.get("/v1/hosts");
+            return !hosts.isEmpty() && !hosts.contains("\"differs\"");
+        });
 
         fleet.run("host drain pg-test-" + next).orThrow();
         fleet.hosts.run(next, NEW_ORDER).orThrow();
