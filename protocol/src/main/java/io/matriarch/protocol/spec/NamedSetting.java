@@ -250,6 +250,34 @@ public record NamedSetting<T>(
             "a name without spaces or braces",
             matching("[!-z|~]{1,150}"));
 
+    public static final NamedSetting<Boolean> ETCD_LOGIN = declare(
+            "pg_etcd_login",
+            "false",
+            "The cluster's hosts get an etcd login of their own, which reaches only its keys.",
+            "true or false",
+            NamedSetting::flag);
+
+    public static final NamedSetting<String> EXPORTER_PROGRAM = declare(
+            "pg_exporter_program",
+            "",
+            "Where `pg_exporter` is installed on the host. It then serves the metrics of PostgreSQL and PgBouncer.",
+            "an absolute path",
+            NamedSetting::path);
+
+    public static final NamedSetting<String> EXPORTER_COLLECTORS = declare(
+            "pg_exporter_collectors",
+            "/etc/pg_exporter.yml",
+            "File or directory on the host with that program's collectors for PostgreSQL.",
+            "an absolute path",
+            NamedSetting::path);
+
+    public static final NamedSetting<String> POOLER_EXPORTER_COLLECTORS = declare(
+            "pgbouncer_exporter_collectors",
+            "",
+            "Its collectors for PgBouncer; by default `pg_exporter_collectors`.",
+            "an absolute path",
+            NamedSetting::path);
+
     public static final NamedSetting<SslMode> REPLICATION_SSLMODE = declare(
             "pg_replication_sslmode",
             "",
@@ -366,6 +394,7 @@ public record NamedSetting<T>(
                         REST_KEEPS_PASSWORD,
                         ETCD_EXTERNAL,
                         ETCD_USER,
+                        ETCD_LOGIN,
                         REPLICATION_SSLMODE,
                         UPSTREAM_SLOT,
                         SITE_PEER,
