@@ -14,6 +14,7 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.IntegrityWork;
+import io.matriarch.agent.postgres.internal.host.HeapTrimmer;
 import io.matriarch.agent.sidecar.AddressKeeper;
 import io.matriarch.agent.sidecar.PoolerExporter;
 import io.matriarch.agent.sidecar.SidecarKeeper;
@@ -172,6 +173,7 @@ public final class AgentMain {
             // The JDBC driver sends the default zone with every login, and PostgreSQL refuses a name that it does not
             // know.
             TimeZone.setDefault(TimeZone.getTimeZone(ZoneOffset.UTC));
+            HeapTrimmer.start(Pause.real());
             server.certify();
             server.handsOff(config.keepsHandsOff());
             server.guardDisks();

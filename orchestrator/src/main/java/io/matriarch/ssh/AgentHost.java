@@ -239,6 +239,10 @@ final class AgentHost {
                 "-Xmx128m",
                 "-Xss512k",
                 "-XX:+UseSerialGC",
+                // A full collection returns free memory at once.
+                "-XX:MinHeapFreeRatio=10",
+                "-XX:MaxHeapFreeRatio=20",
+                "-XX:-ShrinkHeapInSteps",
                 "-XX:TieredStopAtLevel=1",
                 // Otherwise each 7 MB of compiled code cause a full collection, and a first failover compiles most.
                 "-XX:SweeperThreshold=100",
