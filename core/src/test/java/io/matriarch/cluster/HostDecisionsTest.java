@@ -8,11 +8,13 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.HostSoftwareChanged;
 import io.matriarch.protocol.event.HostWorkChanged;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.host.HostOrder;
 import io.matriarch.protocol.internal.host.HostRequest;
 import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.host.Software;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.util.List;
@@ -166,5 +168,38 @@ final class HostDecisionsTest {
                 .orElseThrow();
         assertThat(work.phase()).isEqualTo(HostWork.Phase.RETURNING);
         assertThat(work.failure()).contains("its successor was removed");
+    }
+
+    @Test
+    void aCollationThatCouldNotBeComparedNeedsConsent() {
+        for (var missing : List.of(Software.FOR_LOGIN + "app", Software.SURVEY + "app")) {
+            assertThat(successor(afterHostLoss(Software.of(List.of("missing|" + missing)))
+                            .hostVanishes(3)
+                            .react()))
+                    .isEmpty();
+        }
+    }
+
+    private static Scene returning() {
+        var scene = withSecond(Scene.aCluster(), OLD);
+        var order = new HostOrder(DRAIN, Optional.empty(), Optional.empty(), false);
+        return scene.happened(new HostWorkChanged(
+                instance(2),
+                new HostWork(order, HostWork.Phase.RETURNING, scene.now(), Optional.empty(), Optional.empty()),
+                scene.now()));
+    }
+
+    @Test
+    void aDrainedHostStillNeedsConsentWhenOtherWorkTakesThePlaceOfItsReturn() {
+        var scene = returning()
+                .hostVanishes(2)
+                .after(Duration.ofMinutes(5))
+                .primaryAt(1, END)
+                .standbyAt(3, END)
+                .commanded(ask(2, new HostRequest.Replace(instance(4), new NodeAddress("10.9.9.9"))));
+
+        var standing = Standing.of(scene.state(), instance(2));
+        assertThat(standing.member().hostOrNone().phase()).isEqualTo(HostWork.Phase.BUILDING);
+        assertThat(standing.needsConsent()).isTrue();
     }
 }

@@ -35,7 +35,7 @@ reboot_host() {
     fi
     if [ "$(cat boot)" != "$now" ]; then
         echo "done"
-    elif [ -e rebooting ] || { sudo -n "$program" reboot; } >>log 2>&1 || ! systemctl is-system-running | grep -qx 'running\|degraded'; then
+    elif [ -e rebooting ] || { sudo -n "$program" reboot; } >>log 2>&1 || ! systemctl is-system-running | grep -qx 'starting\|running\|degraded\|maintenance'; then
         : >rebooting
         echo running
     else

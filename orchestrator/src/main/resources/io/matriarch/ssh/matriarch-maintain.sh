@@ -13,7 +13,8 @@ configured_command() {
 upgrade_packages() {
     if command -v apt-get >/dev/null; then
         export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
-        apt-get --error-on=any update
+        # apt does not wait for the lock of its lists, which its daily job holds.
+        apt-get --error-on=any update || { sleep 60 && apt-get --error-on=any update; }
         apt-get -y --with-new-pkgs -o DPkg::Lock::Timeout=600 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold upgrade
     else
         dnf -y upgrade

@@ -47,7 +47,7 @@ stop_agent() {
 # The agent asks for a switchover, and removes the file when that has ended or cannot be had.
 hand_over() {
     [ ! -e "$data/standby.signal" ] && touch "$agent/host-stops" || return 0
-    remaining=450
+    remaining=1050
     while [ "$remaining" -gt 0 ] && [ -e "$agent/host-stops" ] && listens; do
         remaining=$((remaining - 1))
         sleep 0.2

@@ -166,6 +166,7 @@ final class Provisioning {
                 : fromMember(source, settings, matching, locations, stamp, progress);
         if (outcome instanceof Outcome.Done) {
             identify(settings, source, fresh);
+            SoftwareSurvey.forgetVerdict(home);
             replacement.replaceBy(fresh, there, stamp);
             forgetDamage();
         }
@@ -266,6 +267,7 @@ final class Provisioning {
         if (!Files.isDirectory(restored)) {
             return new Outcome.Failed("no restored data found in " + restored);
         }
+        SoftwareSurvey.forgetVerdict(home);
         var kept = replacement.restore(restored, there, Quarantine.stamp(clock.instant()));
         forgetDamage();
         LOG.info("switched to the restored data; the previous data directory is kept in {}", kept);
@@ -273,6 +275,7 @@ final class Provisioning {
     }
 
     void deleteAll() throws IOException {
+        SoftwareSurvey.forgetVerdict(home);
         replacement.deleteAll();
         owner.retire();
         new ArchiveGate(home, files).forgetOwners();
@@ -281,6 +284,5 @@ final class Provisioning {
 
     private void forgetDamage() throws IOException {
         new PageDamage(home, files).clear(clock.instant());
-        SoftwareSurvey.forgetVerdict(home);
     }
 }

@@ -105,7 +105,12 @@ final class Pgbouncer {
     private Sidecar toOwnServer() {
         var self = Optional.of(situation.config().instance());
         var isWithdrawn = Member.statusIn(situation.config()).isPresent();
-        var server = situation.leader().filter(_ -> isWithdrawn).or(() -> self);
+        // The clients of an offline or a delayed member do not belong on the primary.
+        var mayForward = Member.of(
+                        situation.config().instance(), situation.config().members())
+                .filter(Member::mayLead)
+                .isPresent();
+        var server = situation.leader().filter(_ -> isWithdrawn && mayForward).or(() -> self);
         return sidecar(
                 OWN,
                 pooler.port(),

@@ -10,7 +10,6 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.HostSoftwareChanged;
-import io.matriarch.protocol.event.HostWorkChanged;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.host.HostJob;
@@ -155,7 +154,7 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
         return decision instanceof Decision.Accepted(var _, var events)
                 ? new Decision.Accepted(
                         Optional.of(next.order().operation()),
-                        Stream.concat(events.stream(), Stream.of(new HostWorkChanged(instance, next, context.now())))
+                        Stream.concat(events.stream(), HostProgress.changed(context, need().member(), next).stream())
                                 .toList())
                 : decision;
     }
@@ -218,7 +217,7 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
 
     private Decision accepted(HostWork next) {
         return new Decision.Accepted(
-                Optional.of(next.order().operation()), List.of(new HostWorkChanged(instance, next, context.now())));
+                Optional.of(next.order().operation()), HostProgress.changed(context, need().member(), next));
     }
 
     private Decision notReady(String why) {

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The steps of {@code work} that its cluster takes by itself. It asks for none during a leader change. */
@@ -42,6 +43,9 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
 
     /** A shorter break of another member does not end a maintenance. */
     private static final Duration BEFORE_RECALL = Duration.ofSeconds(5);
+
+    private static final Pattern BROKEN_PROXY =
+            Pattern.compile("(haproxy|pgbouncer|pgbouncer-leader):? (?!is not installed)");
 
     /** Comes before all other decisions, which rest on it. */
     public static Optional<ClusterEvent> software(ClusterState state, Observations seen, Instant now) {
@@ -217,7 +221,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
         var state = context.state();
         var node = context.seen().node(one.id());
         if (!ClusterCondition.isCalm(state)
-                || node.word().isEmpty()
+                || node.word().filter(HostProgress::servesClients).isEmpty()
                 || node.storage().integrityOrNone().software().isEmpty()) {
             return false;
         }
@@ -240,6 +244,12 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
                                 .isPresent());
     }
 
+    /** A patch that breaks a proxy must not reach the next host. A host may run without one installed. */
+    private static boolean servesClients(AgentReport report) {
+        return report.troubles().stream()
+                .noneMatch(trouble -> BROKEN_PROXY.matcher(trouble).lookingAt());
+    }
+
     private Optional<InstanceState> successor() {
         return work.order().successor().flatMap(context.state()::instance);
     }
@@ -257,7 +267,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
                         : "the next step on " + member.spec().address();
             case PATCHING -> "the command on " + member.spec().address();
             case REBOOTING -> member.spec().address() + " to boot";
-            case RETURNING -> member.id() + " to stream, catch up and have its slots";
+            case RETURNING -> member.id() + " to stream, catch up, have its slots and run its proxies";
         };
     }
 
@@ -279,17 +289,33 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
 
     /** Only force interrupts the wait for a command or a boot. */
     List<ClusterEvent> aborted(boolean force) {
-        var failed = work.failed(Operation.Ending.BY_OPERATOR);
-        return to(
-                failed,
-                switch (work.phase()) {
-                    case BUILDING, QUEUED, SWITCHING, RETURNING, ENDED -> Phase.ENDED;
-                    case LEAVING, STOPPING, DRAINED, PATCHED -> Phase.RETURNING;
-                    case PATCHING, REBOOTING -> force ? Phase.ENDED : work.phase();
-                });
+        var next = switch (work.phase()) {
+            case BUILDING, QUEUED, SWITCHING, RETURNING, ENDED -> Phase.ENDED;
+            case LEAVING, STOPPING, DRAINED, PATCHED -> Phase.RETURNING;
+            case PATCHING, REBOOTING -> force ? Phase.ENDED : work.phase();
+        };
+        return to(work.failed(Operation.Ending.BY_OPERATOR), next);
     }
 
     private List<ClusterEvent> to(HostWork next, Phase phase) {
-        return List.of(new HostWorkChanged(member.id(), next.in(phase, context.now()), context.now()));
+        return changed(context, member, next.in(phase, context.now()));
+    }
+
+    /** A standby whose drain ends before its host is surveyed again may have any version of libc. */
+    static List<ClusterEvent> changed(DecisionContext context, InstanceState member, HostWork next) {
+        var host = member.hostOrNone();
+        var event = new HostWorkChanged(member.id(), next, context.now());
+        var node = context.seen().node(member.id());
+        var isUnsurveyed = host.phase().isWithin(Phase.DRAINED, Phase.RETURNING)
+                && !next.phase().isOutOfService()
+                && !context.state().isLedBy(member.id())
+                && !host.software().collations().isEmpty()
+                && (node.word().isEmpty()
+                        || node.storage().integrityOrNone().software().isEmpty());
+        return isUnsurveyed
+                ? List.of(
+                        new HostSoftwareChanged(member.id(), host.software().withUnknownVersions(), context.now()),
+                        event)
+                : List.of(event);
     }
 }

@@ -25,6 +25,9 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
     /** What is missing where a database refuses every login. Its name follows. */
     public static final String FOR_LOGIN = "locale or a library of database ";
 
+    /** What is missing where a database does not answer. Its name follows. */
+    public static final String SURVEY = "survey of database ";
+
     /** Of each kind, so that reports and the state stay small. */
     private static final int MOST = 64;
 
@@ -103,5 +106,18 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
                                 .formatted(own.version(), name, recorded))));
         found.addAll(unlike(NONE));
         return found;
+    }
+
+    /** The same for a host that may have been patched since. */
+    public Software withUnknownVersions() {
+        var unknown = new TreeMap<>(collations);
+        unknown.replaceAll((_, own) -> new Collation("unknown", own.order(), Optional.empty()));
+        return new Software(unknown, missing, false);
+    }
+
+    /** Whether something that this host lacks has kept a collation of {@code primary} from being compared. */
+    boolean hidesCollationOf(Software primary) {
+        return !collations.keySet().containsAll(primary.collations.keySet())
+                && missing.stream().anyMatch(what -> what.startsWith("locale") || what.startsWith(SURVEY));
     }
 }

@@ -43,6 +43,7 @@ public record Standing(ClusterState state, InstanceState member) {
     /** Whether it is promoted only on consent. A drained host may have got another libc since its last survey. */
     public boolean needsConsent() {
         return sortsDifferently()
+                || (member.host().isPresent() && software().hidesCollationOf(ofLeader()))
                 || (member.hostOrNone().phase().isWithin(HostWork.Phase.DRAINED, HostWork.Phase.RETURNING)
                         && !software().collations().isEmpty());
     }

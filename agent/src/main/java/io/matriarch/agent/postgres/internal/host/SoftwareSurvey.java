@@ -37,6 +37,9 @@ public final class SoftwareSurvey {
     /** With many databases, the pause is this many times as long as the survey. */
     private static final int PAUSE_FACTOR = 200;
 
+    /** After that, a database that has not answered no longer hides what the others have shown. */
+    private static final Duration FIRST_ANSWERS = Duration.ofMinutes(5);
+
     private final Home home;
     private final ServerFiles files;
     private final Waiting waiting;
@@ -46,6 +49,7 @@ public final class SoftwareSurvey {
 
     private List<String> startedAt = List.of();
     private Deadline due;
+    private Deadline firstAnswers;
     private volatile Optional<Software> found = Optional.empty();
 
     public SoftwareSurvey(Home home, ServerFiles files, Waiting waiting) {
@@ -53,6 +57,7 @@ public final class SoftwareSurvey {
         this.files = files;
         this.waiting = waiting;
         due = waiting.deadline(Duration.ZERO);
+        firstAnswers = waiting.deadline(FIRST_ANSWERS);
     }
 
     /** Empty until each database has answered since the server's start. */
@@ -73,6 +78,7 @@ public final class SoftwareSurvey {
                 interrupt();
                 rows.clear();
                 startedAt = started;
+                firstAnswers = waiting.deadline(FIRST_ANSWERS);
             }
             var databases = server.values(ANSWER, SoftwareQuery.DATABASES);
             rows.keySet().retainAll(new TreeSet<>(databases));
@@ -85,6 +91,10 @@ public final class SoftwareSurvey {
                                 .contains(database)) {
                     ask(database, settings).ifPresent(answer -> rows.put(database, answer));
                 }
+            }
+            if (found.isEmpty() && firstAnswers.hasPassed()) {
+                databases.forEach(database ->
+                        rows.putIfAbsent(database, List.of("missing|" + Software.SURVEY + database.replace('|', '_'))));
             }
             if (asksAll) {
                 due = waiting.deadline(INTERVAL.plusNanos(
