@@ -10,6 +10,8 @@ import io.matriarch.protocol.event.HostWorkChanged;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.IntegrityReport;
+import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.host.HostOrder;
 import io.matriarch.protocol.internal.host.HostRequest;
 import io.matriarch.protocol.internal.host.HostWork;
@@ -201,5 +203,26 @@ final class HostDecisionsTest {
         var standing = Standing.of(scene.state(), instance(2));
         assertThat(standing.member().hostOrNone().phase()).isEqualTo(HostWork.Phase.BUILDING);
         assertThat(standing.needsConsent()).isTrue();
+    }
+
+    @Test
+    void aHostReturnsOnlyWithItsProxies() {
+        var surveyed = StorageReport.NONE.with(
+                new IntegrityReport(Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.of(OLD)));
+        for (var trouble : List.of("pgbouncer exited: no such library", "haproxy is not installed")) {
+            var scene = returning()
+                    .primaryAt(1, END)
+                    .standbyAt(2, END)
+                    .standbyAt(3, END)
+                    .withTrouble(2, trouble)
+                    .withStorage(2, surveyed)
+                    .react();
+
+            assertThat(Standing.of(scene.state(), instance(2))
+                            .member()
+                            .hostOrNone()
+                            .phase())
+                    .isEqualTo(trouble.contains("exited") ? HostWork.Phase.RETURNING : HostWork.Phase.ENDED);
+        }
     }
 }

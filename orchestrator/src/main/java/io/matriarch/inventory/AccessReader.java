@@ -10,6 +10,7 @@ import io.matriarch.protocol.spec.AccessRule.Line;
 import io.matriarch.protocol.spec.AccessRule.Scope;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.HostLine;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PrivateNetworks;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -107,7 +108,7 @@ final class AccessReader {
     /** What is let in where no defaults are declared, from the networks that are. */
     private AccessRule everybodyInside() {
         var lines = intranet().stream()
-                .map(network -> new Line("host", "all", "all", Optional.of(network), PASSWORD))
+                .map(network -> new Line("host", "all", "all", Optional.of(network), passwordMethod("all")))
                 .toList();
         return new AccessRule(INTRANET, Scope.EVERYWHERE, lines);
     }
@@ -215,12 +216,13 @@ final class AccessReader {
         }
         var address = reader.text(place.get(), ADDRESS_RULE).orElse("world");
         var auth = rule.text("auth").orElse("pwd");
-        var method = method(auth, address);
+        var users = names(rule, "user");
+        var method = method(auth, address)
+                .map(usual -> auth.equals("pwd") || auth.equals("ssl") ? passwordMethod(users) : usual);
         if (method.isEmpty()) {
             reader.refuse(rule.get("auth").orElse(rule.value()), METHOD_RULE);
             return List.of();
         }
-        var users = names(rule, "user");
         var databases = names(rule, "db");
         var encrypted = auth.startsWith("ssl") || auth.equals("cert");
         var lines = new ArrayList<Line>();
@@ -318,5 +320,13 @@ final class AccessReader {
     private List<String> refused(Value at, String rule) {
         reader.refuse(at, rule);
         return List.of();
+    }
+
+    /** The replication role always has a SCRAM verifier. */
+    private String passwordMethod(String users) {
+        return host.get(NamedSetting.PASSWORD_METHOD.key())
+                .flatMap(Value::text)
+                .filter(_ -> !users.equals(ReplicationRole.read(host, reader).value()))
+                .orElse(PASSWORD);
     }
 }

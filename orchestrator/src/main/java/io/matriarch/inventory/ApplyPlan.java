@@ -9,7 +9,9 @@ import io.matriarch.inventory.PlanStep.RegisterCluster;
 import io.matriarch.inventory.PlanStep.Unchanged;
 import io.matriarch.inventory.internal.site.SitePairs;
 import io.matriarch.inventory.internal.variable.Declarations;
+import io.matriarch.inventory.internal.variable.IgnoredKeys;
 import io.matriarch.inventory.internal.variable.InventoryKeys;
+import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.protocol.agent.ContentsReport.Shortfall;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -88,6 +90,7 @@ public record ApplyPlan(List<PlanStep> steps) {
             var state = current.getOrDefault(name, ClusterState.unknown(name));
             var contradictions = new Contradictions(inventory.file(), errors);
             contradictions.check(declared.spec(), state, tenants, running);
+            contradictions.checkMode(declared, state);
             contradictions.checkUpstream(declared, state, nodes);
             SitePairs.contradiction(declared.spec(), current)
                     .ifPresent(rule -> contradictions.add(name.value(), "", rule));
@@ -328,6 +331,20 @@ public record ApplyPlan(List<PlanStep> steps) {
                                             .filter(_ -> difference.field().equals("pg_version"))
                                             .map(String::valueOf)
                                             .orElse(difference.present())));
+        }
+
+        void checkMode(DeclaredCluster declared, ClusterState state) {
+            declared.variables().values().stream()
+                    .filter(_ -> state.lifecycle() == Lifecycle.UNKNOWN)
+                    .flatMap(variables -> Stream.ofNullable(variables.get("pg_mode")))
+                    .filter(mode -> !IgnoredKeys.isHarmless("pg_mode", mode))
+                    .findFirst()
+                    .ifPresent(mode -> errors.add(new InventoryError(
+                            file,
+                            declared.spec().name() + ".pg_mode",
+                            mode.line(),
+                            mode instanceof YamlNode.Scalar name ? name.text() : "",
+                            IgnoredKeys.consequence("pg_mode").orElseThrow())));
         }
 
         private void add(String path, String value, String rule) {

@@ -3,6 +3,7 @@ package io.matriarch.inventory;
 import io.matriarch.inventory.InventoryReading.Accepted;
 import io.matriarch.inventory.InventoryReading.Refused;
 import io.matriarch.inventory.internal.HostLookup;
+import io.matriarch.inventory.internal.defaults.ClusterDefaults;
 import io.matriarch.inventory.internal.variable.Declarations;
 import io.matriarch.inventory.internal.variable.Findings;
 import io.matriarch.inventory.internal.variable.GroupGraph;
@@ -98,7 +99,7 @@ public final class InventoryParser {
             return new Refused(findings.errors());
         }
         reportKeys(graph.get(), findings);
-        var hosts = HostVariables.all(graph.get(), findings);
+        var hosts = ClusterDefaults.applied(HostVariables.all(graph.get(), findings), lookup, findings);
         reader.addresses().learn(hosts, lookup.current());
         var etcd = etcdEndpoints(graph.get(), hosts, reader);
         var clusters =

@@ -50,8 +50,10 @@ final class SettingsReader {
 
     /** Named settings, such as {@code ansible_host}, often differ from host to host, and nothing else depends on them. */
     private static final List<String> UNNAMED = KnownKeys.OF_CLUSTER.stream()
-            .filter(key -> NamedSetting.all().stream()
-                    .noneMatch(setting -> setting.key().equals(key)))
+            .filter(key -> key.equals(NamedSetting.PASSWORD_METHOD.key())
+                    || key.equals(NamedSetting.FS_BACKUP.key())
+                    || NamedSetting.all().stream()
+                            .noneMatch(setting -> setting.key().equals(key)))
             .toList();
 
     private final TypedReader reader;

@@ -587,14 +587,14 @@ class InventorySettingsTest {
     @Test
     void keepsAndReportsWhatNobodyActsOn() {
         var inventory = accepted(ordersWith(
-                "patroni_mode: default",
+                "patroni_mode: pause",
                 "node_tune: oltp",
                 "pg_rtoo: 20",
                 "pg_users: [{ name: a, search_path: x, pasword: x }]"));
 
         assertNotices(inventory, Kind.NOT_ACTED_ON_YET)
                 .containsExactly(
-                        "patroni_mode is not supported in this version and is ignored",
+                        "patroni_mode is ignored: failover stays automatic; run `matriarch pause` to suspend it",
                         "pg_users[].search_path is not supported in this version and is ignored");
         assertNotices(inventory, Kind.OF_ANOTHER_MODULE)
                 .containsExactly("node_tune belongs to another module and is ignored");

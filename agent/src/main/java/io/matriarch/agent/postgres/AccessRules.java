@@ -1,16 +1,19 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.internal.defaults.DefaultParameters;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.AccessRule;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PrivateNetworks;
 import java.net.Inet6Address;
@@ -32,6 +35,7 @@ import java.util.stream.Stream;
  * @param declared rules of the cluster's own, which come after those without which there is no cluster
  * @param standing what this instance is at the moment
  * @param encrypted the members that may replicate over TLS only
+ * @param others the method for users whom no declared rule matches
  * @see <a href="https://www.postgresql.org/docs/15/auth-pg-hba-conf.html">pg_hba.conf</a>
  */
 public record AccessRules(
@@ -41,7 +45,8 @@ public record AccessRules(
         RoleName replicator,
         AccessSpec declared,
         Standing standing,
-        List<NodeAddress> encrypted) {
+        List<NodeAddress> encrypted,
+        String others) {
 
     private static final String MAP = "matriarch";
     private static final String LOOPBACK = "127.0.0.0/8";
@@ -49,6 +54,18 @@ public record AccessRules(
     public AccessRules {
         members = List.copyOf(members);
         encrypted = List.copyOf(encrypted);
+    }
+
+    /** Of a cluster that admits other users with SCRAM. */
+    public AccessRules(
+            NodeAddress own,
+            List<Member> members,
+            String osUser,
+            RoleName replicator,
+            AccessSpec declared,
+            Standing standing,
+            List<NodeAddress> encrypted) {
+        this(own, members, osUser, replicator, declared, standing, encrypted, "scram-sha-256");
     }
 
     /** Of a cluster without TLS. */
@@ -89,7 +106,7 @@ public record AccessRules(
                 settings.members(),
                 osUser,
                 settings.cluster().inside().replicationRole(),
-                withOtherSite(settings.cluster()),
+                withSidecars(settings.cluster(), withOtherSite(settings.cluster())),
                 Standing.of(self, primary),
                 settings.members().stream()
                         .filter(member -> settings.cluster()
@@ -99,7 +116,28 @@ public record AccessRules(
                                         .filter(tls -> tls.demands(settings.instance(), member.instance()))
                                         .isPresent())
                         .map(Member::address)
-                        .toList());
+                        .toList(),
+                new DefaultParameters(settings.cluster()).arePigstys() ? "reject" : passwordMethod(settings.cluster()));
+    }
+
+    private static String passwordMethod(ClusterSettings cluster) {
+        return cluster.value(NamedSetting.PASSWORD_METHOD).orElseThrow();
+    }
+
+    /** Where other users are rejected, the exporters and PgBouncer's auth_query still have to log in. */
+    private static AccessSpec withSidecars(ClusterSettings cluster, AccessSpec declared) {
+        if (!new DefaultParameters(cluster).arePigstys()) {
+            return declared;
+        }
+        var users = Stream.concat(Stream.of(MetricsSpec.ROLE.name()), cluster.askers().values().stream())
+                .distinct()
+                .map(role -> Quoting.identifier(role.value()))
+                .collect(Collectors.joining(","));
+        var method = passwordMethod(cluster);
+        return declared.and(new AccessRule(
+                "The sidecars.",
+                AccessRule.Scope.EVERYWHERE,
+                List.of(new AccessRule.Line("local", "all", users, Optional.empty(), method))));
     }
 
     private static AccessSpec withOtherSite(ClusterSettings cluster) {
@@ -113,15 +151,16 @@ public record AccessRules(
 
     private static List<AccessRule.Line> ofOtherSite(ClusterSettings cluster, String databases, String users) {
         var type = cluster.value(NamedSetting.UPSTREAM_SSLMODE).orElseThrow().isEncrypted() ? "hostssl" : "host";
+        var method = users.equals("all") ? passwordMethod(cluster) : "scram-sha-256";
         return SitePair.of(cluster).stream()
                 .flatMap(pair -> pair.hosts().stream())
-                .map(host -> new AccessRule.Line(type, databases, users, Optional.of(single(host)), "scram-sha-256"))
+                .map(host -> new AccessRule.Line(type, databases, users, Optional.of(single(host)), method))
                 .toList();
     }
 
     /** The same without what somebody declared. */
     AccessRules withoutDeclared() {
-        return new AccessRules(own, members, osUser, replicator, AccessSpec.NONE, standing, encrypted);
+        return new AccessRules(own, members, osUser, replicator, AccessSpec.NONE, standing, encrypted, others);
     }
 
     /** The text of pg_hba.conf. */
@@ -142,11 +181,11 @@ public record AccessRules(
                 .forEach(line -> rules.addAll(rules(line)));
         rules.add(rule("host", "replication,all", replicator.value(), "all", "reject"));
         rules.addAll(declaredRules());
-        rules.add("# Everybody else, with a password.");
-        rules.add(rule("local", "all", "all", "", "scram-sha-256"));
+        rules.add(others.equals("reject") ? "# No other user." : "# Everybody else, with a password.");
+        rules.add(rule("local", "all", "all", "", others));
         // Balancers and poolers come in place of their clients.
         var networks = declared.exhaustive() ? memberNetworks() : withPassword(members);
-        networks.forEach(network -> rules.add(rule("host", "all", "all", network, "scram-sha-256")));
+        networks.forEach(network -> rules.add(rule("host", "all", "all", network, others)));
         return String.join("\n", rules) + "\n";
     }
 
@@ -231,12 +270,13 @@ public record AccessRules(
      */
     public static String ofPooler(AgentConfig config, AccessSpec declared, boolean leads, String console) {
         var access = of(ServerSettings.of(config), "", leads);
+        var method = passwordMethod(config.settings());
         var rules = new ArrayList<String>();
         rules.add("# Written by Matriarch; changes made here are lost.");
         rules.add(rule("local", "all", console, "", "trust"));
         rules.add(rule("host", "all", console, "0.0.0.0/0", "reject"));
         rules.add(rule("host", "all", console, "::/0", "reject"));
-        access.memberNetworks().forEach(network -> rules.add(rule("host", "all", "all", network, "scram-sha-256")));
+        access.memberNetworks().forEach(network -> rules.add(rule("host", "all", "all", network, method)));
         declared.rules().stream()
                 .filter(access::holds)
                 .flatMap(one -> one.lines().stream())
@@ -245,7 +285,7 @@ public record AccessRules(
             ofOtherSite(config.settings(), "all", "all").forEach(line -> rules.addAll(access.rules(line)));
         }
         if (!declared.exhaustive()) {
-            PrivateNetworks.ALL.forEach(network -> rules.add(rule("host", "all", "all", network, "scram-sha-256")));
+            PrivateNetworks.ALL.forEach(network -> rules.add(rule("host", "all", "all", network, method)));
         }
         return String.join("\n", rules) + "\n";
     }

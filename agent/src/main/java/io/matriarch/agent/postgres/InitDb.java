@@ -6,12 +6,16 @@ import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Durations;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.protocol.internal.defaults.DefaultParameters;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,13 +48,18 @@ final class InitDb {
         var passwordFile = secrets.resolve("initdb");
         try {
             files.write(passwordFile, settings.postgresPassword().value() + "\n");
-            var wanted = settings.cluster().locale();
+            var wanted = locales(settings.cluster(), programs.major());
             var outcome = run(target, wal, programs, settings, passwordFile, wanted);
             if (outcome instanceof Outcome.Failed(var why)
                     && why.contains("locale name")
-                    && !wanted.equals(SAFE_LOCALE)) {
-                LOG.warn("locale {} is not installed on this host: initdb uses {}", wanted, SAFE_LOCALE);
-                outcome = run(target, wal, programs, settings, passwordFile, SAFE_LOCALE);
+                    && !settings.cluster().locale().equals(SAFE_LOCALE)) {
+                // A declared sort order is not replaced: it could not be corrected later.
+                LOG.warn(
+                        "a locale is not installed on this host: initdb uses {} for pg_locale {}",
+                        SAFE_LOCALE,
+                        settings.cluster().locale());
+                wanted.set(0, "--locale=" + SAFE_LOCALE);
+                outcome = run(target, wal, programs, settings, passwordFile, wanted);
             }
             if (outcome instanceof Outcome.Done) {
                 HostDefaults.keepTimeZone(target, files);
@@ -61,13 +70,25 @@ final class InitDb {
         }
     }
 
+    private static List<String> locales(ClusterSettings cluster, int major) {
+        var options = new ArrayList<>(List.of("--locale=" + cluster.locale()));
+        cluster.value(NamedSetting.LC_COLLATE).ifPresent(name -> options.add("--lc-collate=" + name));
+        cluster.value(NamedSetting.LC_CTYPE).ifPresent(name -> options.add("--lc-ctype=" + name));
+        if (new DefaultParameters(cluster).useBuiltinLocale(major)) {
+            options.addAll(List.of(
+                    "--locale-provider=builtin",
+                    "--builtin-locale=" + cluster.locale().toUpperCase(Locale.ROOT)));
+        }
+        return options;
+    }
+
     private Outcome run(
             Path target,
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Path> wal,
             Programs programs,
             ServerSettings settings,
             Path passwordFile,
-            String locale) {
+            List<String> locales) {
         var words = new ArrayList<>(List.of(
                 programs.of("initdb").toString(),
                 "--pgdata=" + target,
@@ -76,8 +97,8 @@ final class InitDb {
                 "--auth-host=scram-sha-256",
                 "--auth-local=peer",
                 "--encoding=" + settings.cluster().encoding(),
-                "--locale=" + locale,
                 "--no-instructions"));
+        words.addAll(locales);
         wal.ifPresent(directory -> words.add("--waldir=" + directory));
         if (settings.cluster().checksums()) {
             words.add("--data-checksums");

@@ -14,8 +14,10 @@ import java.util.function.Function;
  *
  * @param resolver returns the addresses of each name within a deadline; a name may be missing
  * @param current the clusters whose recorded names count where the resolver has no answer
+ * @param creates whether any other cluster of the inventory is a new one, and not one to adopt
  */
-public record HostLookup(Function<Collection<String>, Map<String, List<String>>> resolver, List<ClusterState> current) {
+public record HostLookup(
+        Function<Collection<String>, Map<String, List<String>>> resolver, List<ClusterState> current, boolean creates) {
 
     /** Resolves no name. */
     public static final HostLookup NONE = new HostLookup(_ -> new TreeMap<>(), List.of());
@@ -28,6 +30,15 @@ public record HostLookup(Function<Collection<String>, Map<String, List<String>>>
 
     public HostLookup {
         current = List.copyOf(current);
+    }
+
+    /** For a reading that creates no cluster. */
+    public HostLookup(Function<Collection<String>, Map<String, List<String>>> resolver, List<ClusterState> current) {
+        this(resolver, current, false);
+    }
+
+    public HostLookup creating() {
+        return new HostLookup(resolver, current, true);
     }
 
     /** The answers for a name that lead other machines to the same host, sorted. */

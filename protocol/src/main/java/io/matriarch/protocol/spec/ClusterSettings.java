@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.Require;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.internal.defaults.DefaultParameters;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -165,13 +166,16 @@ public record ClusterSettings(
         return mark(parameters + " archived=" + around().backups().isPresent()
                 + inside().tuning().map(TuningSpec::toString).orElse("")
                 + around().listen().map(" listens=%s"::formatted).orElse("")
-                + (usesTls() ? " tls" : ""));
+                + (usesTls() ? " tls" : "") + new DefaultParameters(this).mark());
     }
 
     /** The same for all that these settings say of the inside of PostgreSQL: roles, databases, privileges and access. */
     public String contentsMark() {
         var askers = askers();
-        return mark(List.of(allRoles(), databases, inside()) + (askers.isEmpty() ? "" : askers.toString()));
+        return mark(List.of(allRoles(), databases, inside())
+                + (askers.isEmpty() ? "" : askers.toString())
+                + declared(NamedSetting.OPTIONAL_EXTENSIONS).orElse("")
+                + declared(NamedSetting.PASSWORD_METHOD).orElse(""));
     }
 
     /** The extensions that its hosts have to have, whether or not a database has them. */

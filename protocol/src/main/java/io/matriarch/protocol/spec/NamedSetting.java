@@ -80,11 +80,7 @@ public record NamedSetting<T>(
             "extra_float_digits",
             "Startup parameters that PgBouncer ignores instead of refusing the login. The default is always among them.",
             "a list of parameter names, such as [ search_path, options ]",
-            text -> matching("[\\w., ]{0,1000}")
-                    .apply(text)
-                    .map(names -> Stream.of(names.split("[, ]+", -1))
-                            .filter(name -> !name.isEmpty())
-                            .toList()));
+            text -> matching("[\\w., ]{0,1000}").apply(text).map(NamedSetting::words));
     public static final NamedSetting<CrossZoneSync> CROSS_ZONE_SYNC = declare(
             "pg_cross_zone_sync",
             "off",
@@ -250,6 +246,85 @@ public record NamedSetting<T>(
             "a name without spaces or braces",
             matching("[!-z|~]{1,150}"));
 
+    public static final NamedSetting<String> DEFAULTS = declare(
+            "pg_defaults",
+            "",
+            "Whose defaults apply: `matriarch` or `pigsty`. If not set, a new cluster has `matriarch`, and one that never had the key stays as it is.",
+            "matriarch or pigsty",
+            matching("matriarch|pigsty"));
+
+    public static final NamedSetting<List<String>> OPTIONAL_EXTENSIONS = declare(
+            "pg_optional_extensions",
+            "",
+            "Extensions that are created where their files exist, each as `schema.name`, separated by commas; by default those of `pg_defaults`.",
+            "a list such as public.pg_stat_statements, monitor.pgstattuple",
+            text -> matching("(\\w{1,63}\\.[\\w-]{1,63}(, *|$)){0,64}")
+                    .apply(text)
+                    .map(NamedSetting::words));
+
+    public static final NamedSetting<String> FS_MAIN = declare(
+            "pg_fs_main",
+            "",
+            "A new cluster keeps its data below `<pg_fs_main>/<cluster>`, unless `pg_data` is set to something other than `/pg/data`.",
+            "an absolute path",
+            NamedSetting::path);
+
+    public static final NamedSetting<String> FS_BACKUP = declare(
+            "pg_fs_backup",
+            "",
+            "A new cluster's local repository is `<pg_fs_backup>/<cluster>`, unless it has a `path` other than `/pg/backup`.",
+            "an absolute path",
+            NamedSetting::path);
+
+    public static final NamedSetting<String> LC_COLLATE = declare(
+            "pg_lc_collate",
+            "",
+            "Sort order for initdb; by default `pg_locale`.",
+            "the name of a locale",
+            matching("[A-Za-z0-9._@-]{1,63}"));
+
+    public static final NamedSetting<String> LC_CTYPE = declare(
+            "pg_lc_ctype",
+            "",
+            "Character classes for initdb; by default `pg_locale`.",
+            "the name of a locale",
+            matching("[A-Za-z0-9._@-]{1,63}"));
+
+    public static final NamedSetting<String> STORAGE_TYPE = declare(
+            "pg_storage_type",
+            "SSD",
+            "`HDD` keeps PostgreSQL's own I/O costs.",
+            "SSD or HDD",
+            text -> matching("SSD|HDD").apply(text.toUpperCase(Locale.ROOT)));
+
+    public static final NamedSetting<String> IO_METHOD = declare(
+            "pg_io_method",
+            "worker",
+            "`io_method`, from PostgreSQL 18 on; `auto` is `io_uring`.",
+            "auto, sync, worker or io_uring",
+            matching("auto|sync|worker|io_uring"));
+
+    public static final NamedSetting<String> PASSWORD_METHOD = declare(
+            "pg_pwd_enc",
+            "scram-sha-256",
+            "`md5` stores users' passwords as MD5 hashes, and admits clients without SCRAM.",
+            "scram-sha-256 or md5",
+            matching("scram-sha-256|md5"));
+
+    public static final NamedSetting<String> PRIMARY_DATABASE = declare(
+            "pg_primary_db",
+            "postgres",
+            "The database of pg_cron (`cron.database_name`).",
+            "a database name",
+            matching("\\P{Cntrl}{1,63}"));
+
+    public static final NamedSetting<Boolean> PROVISION = declare(
+            "pg_provision",
+            "true",
+            "`false` leaves `pg_users` and `pg_databases` out of a new cluster and its PgBouncer.",
+            "true or false",
+            NamedSetting::flag);
+
     public static final NamedSetting<Boolean> ETCD_LOGIN = declare(
             "pg_etcd_login",
             "false",
@@ -395,6 +470,14 @@ public record NamedSetting<T>(
                         ETCD_EXTERNAL,
                         ETCD_USER,
                         ETCD_LOGIN,
+                        DEFAULTS,
+                        OPTIONAL_EXTENSIONS,
+                        FS_BACKUP,
+                        LC_COLLATE,
+                        LC_CTYPE,
+                        PASSWORD_METHOD,
+                        PRIMARY_DATABASE,
+                        PROVISION,
                         REPLICATION_SSLMODE,
                         UPSTREAM_SLOT,
                         SITE_PEER,
@@ -463,5 +546,11 @@ public record NamedSetting<T>(
             case "false", "no", "n", "off" -> Optional.of(false);
             default -> Optional.empty();
         };
+    }
+
+    private static List<String> words(String text) {
+        return Stream.of(text.split("[, ]+", -1))
+                .filter(word -> !word.isEmpty())
+                .toList();
     }
 }

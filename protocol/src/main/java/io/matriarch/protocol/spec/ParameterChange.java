@@ -1,7 +1,8 @@
 package io.matriarch.protocol.spec;
 
+import io.matriarch.protocol.internal.defaults.DefaultParameters;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.TreeSet;
 
 /**
@@ -75,10 +76,11 @@ public record ParameterChange(List<String> names) {
 
     /** What becomes of the servers of {@code before} under {@code after}. */
     public static ParameterChange of(ClusterSettings before, ClusterSettings after) {
-        var names = new TreeSet<>(before.parameters().keySet());
-        names.addAll(after.parameters().keySet());
-        names.removeIf(name -> Optional.ofNullable(before.parameters().get(name))
-                .equals(Optional.ofNullable(after.parameters().get(name))));
+        var present = new DefaultParameters(before).withDeclared();
+        var next = new DefaultParameters(after).withDeclared();
+        var names = new TreeSet<>(present.keySet());
+        names.addAll(next.keySet());
+        names.removeIf(name -> Objects.equals(present.get(name), next.get(name)));
         if (before.around().backups().isPresent() != after.around().backups().isPresent()) {
             names.add("archive_mode");
         }

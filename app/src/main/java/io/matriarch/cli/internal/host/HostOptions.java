@@ -75,7 +75,7 @@ public final class HostOptions {
     InventorySource inventory(Path file, UnaryOperator<String> edit) {
         var secrets = new CallerSecrets(file, vault, System.getenv());
         var text = edit.apply(secrets.inventoryText());
-        var lookup = new HostLookup(new HostAliases(InetAddress::getAllByName)::addresses, List.of());
+        var lookup = new HostLookup(new HostAliases(InetAddress::getAllByName)::addresses, List.of()).creating();
         return switch (InventoryParser.parse(file.toString(), text, NamedFiles.of(file, text), secrets, lookup)) {
             case InventoryReading.Accepted(var inventory) -> new InventorySource(inventory, text);
             case InventoryReading.Refused(var errors) -> throw CallerSecrets.invalid(errors);

@@ -3,6 +3,7 @@ package io.matriarch.cli.internal.inventory;
 import io.matriarch.cli.internal.shell.DestroysText;
 import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.http.wire.ApplyBody.Notice;
+import io.matriarch.inventory.internal.defaults.ClusterDefaults;
 import io.matriarch.text.Amounts;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,14 @@ final class PlanStory {
                                 key(notice.path()),
                                 notice.suggestion().orElseThrow())));
         condense(body.notices(), "unknown", "unknown keys, ignored", lines);
-        condense(body.notices(), "not-acted-on-yet", "keys not supported in this version, ignored", lines);
+        var others = new ArrayList<>(body.notices());
+        for (var notice : body.notices()) {
+            if (notice.kind().equals("not-acted-on-yet") && ClusterDefaults.changesBehaviour(key(notice.path()))) {
+                lines.add("  warning: line %d: %s".formatted(notice.line(), notice.sentence()));
+                others.remove(notice);
+            }
+        }
+        condense(others, "not-acted-on-yet", "keys not supported in this version, ignored", lines);
         condense(body.notices(), "of-another-module", "keys of other modules, ignored", lines);
         var adjusted = body.notices().stream()
                 .filter(notice -> notice.kind().equals("adjusted"))

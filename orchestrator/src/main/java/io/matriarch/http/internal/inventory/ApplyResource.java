@@ -141,7 +141,8 @@ public final class ApplyResource {
         var until = request.after().map(_ -> clock.instant().plus(PART)).orElse(Instant.MAX);
         var after = request.after().orElse("");
         return gateway.all()
-                .thenCompose(views -> journal.async(() -> read(request, placements.lookup(call.caller(), views))))
+                .thenCompose(views -> journal.async(() ->
+                        read(request, placements.lookup(call.caller(), views).creating())))
                 .thenCompose(inventory -> placements.ofClusters(
                         call.caller(),
                         inventory.clusters().values(),

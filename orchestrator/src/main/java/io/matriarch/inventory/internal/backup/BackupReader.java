@@ -1,9 +1,12 @@
 package io.matriarch.inventory.internal.backup;
 
 import io.matriarch.calendar.Crontab;
+import io.matriarch.inventory.internal.defaults.ClusterDefaults;
 import io.matriarch.inventory.internal.variable.HostVariables;
 import io.matriarch.inventory.internal.variable.TypedReader;
 import io.matriarch.protocol.spec.BackupSchedule;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +37,7 @@ public final class BackupReader {
         var wanted = enabled.orElse(method.isPresent()
                 || repositories.isPresent()
                 || schedule.isPresent()
+                || host.get(NamedSetting.FS_BACKUP.key()).isPresent()
                 || BackupOptionsReader.KEYS.stream()
                         .anyMatch(key -> BackupOptionsReader.given(host, key).isPresent()));
         if (!wanted) {
@@ -41,6 +45,7 @@ public final class BackupReader {
         }
         var first = host.get("pgbackrest_init_backup").flatMap(reader::bool).filter(wantsFirst -> !wantsFirst);
         return repository(host, "pgbackrest_method", method.orElse("local"))
+                .map(declared -> onBackupVolume(host, declared))
                 .map(declared -> withSecond(host, declared))
                 .map(declared -> declared.with(new BackupOptionsReader(reader, host)::read))
                 .map(declared -> new DeclaredBackups(
@@ -73,6 +78,7 @@ public final class BackupReader {
         return BackupOptionsReader.given(host, key)
                 .flatMap(at -> reader.text(at, rule)
                         .flatMap(name -> repository(host, key, name))
+                        .map(declared -> onBackupVolume(host, declared))
                         .flatMap(second -> second.location().equals(first.location())
                                 ? reader.<DeclaredBackups>refuse(at, rule)
                                 : Optional.of(first.withSecond(second))))
@@ -100,5 +106,28 @@ public final class BackupReader {
             });
         }
         return Optional.of(new BackupSchedule(entries)).filter(_ -> !entries.isEmpty());
+    }
+
+    /** In Pigsty, /pg/backup is only a link to a directory below {@code pg_fs_backup}. */
+    private static DeclaredBackups onBackupVolume(HostVariables host, DeclaredBackups declared) {
+        var spec = declared.spec();
+        var directory = ClusterDefaults.directory(host, NamedSetting.FS_BACKUP);
+        if (directory.isEmpty()
+                || !spec.type(1).equals("posix")
+                || !spec.directory().orElse("/pg/backup").matches("/pg/backup/?")) {
+            return declared;
+        }
+        return new DeclaredBackups(
+                new BackupSpec(
+                        directory,
+                        spec.retainedFull(),
+                        spec.retainedByDays(),
+                        spec.schedule(),
+                        spec.s3(),
+                        spec.bundles(),
+                        spec.cipherRevision(),
+                        spec.first(),
+                        spec.more()),
+                declared.secrets());
     }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * A host with everything that holds for it after inheritance.
@@ -134,5 +135,17 @@ public record HostVariables(
             all.add(host);
         }
         return all;
+    }
+
+    /** The same after {@code change}, which is also made to what the host's own variables hide. */
+    public HostVariables changed(Consumer<Map<String, Value>> change) {
+        var own = new TreeMap<>(variables);
+        var inherited = new TreeMap<>(variables);
+        memberships.forEach(membership -> membership.variables().keySet().forEach(inherited::remove));
+        inherited.putAll(shadowed);
+        change.accept(own);
+        change.accept(inherited);
+        inherited.keySet().removeIf(name -> !isOwn(name));
+        return new HostVariables(host, memberships, own, inherited);
     }
 }

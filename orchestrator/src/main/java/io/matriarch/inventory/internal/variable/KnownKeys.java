@@ -30,8 +30,8 @@ public final class KnownKeys {
             pg_dbsu pg_dbsu_uid pg_dbsu_sudo pg_dbsu_home
             pg_dbsu_ssh_exchange
             pg_etcd_password pg_bin_dir pg_log_dir pg_packages
-            pg_fs_main pg_fs_bkup pg_fs_backup pg_storage_type pg_dummy_filesize pg_primary_db
-            pg_files pg_io_method pg_pwd_enc pg_lc_collate pg_lc_ctype pg_provision pg_init
+            pg_fs_bkup pg_dummy_filesize
+            pg_files pg_init
             pg_reload pg_exists pg_cert_exists pg_clean pg_rm_backup pg_rm_data pg_rm_pkg
             pgsodium_key pgsodium_getkey_script pgbackrest_clean pgbackrest_log_dir
             pgbackrest_exporter_enabled
@@ -62,7 +62,7 @@ public final class KnownKeys {
 
     /** Says what becomes of a variable, unless it is acted on, or says what is so anyway. */
     public static void report(String key, Value value, Findings findings) {
-        if (isActedOn(key) || isSoAnyway(key, value)) {
+        if (isActedOn(key) || isSoAnyway(key, value) || IgnoredKeys.isHarmless(key, value.node())) {
             return;
         }
         if (key.equals(SUPERUSER)) {
@@ -77,7 +77,10 @@ public final class KnownKeys {
                     Kind.NOT_ACTED_ON_YET,
                     key,
                     value,
-                    () -> "%s is not supported in this version and is ignored".formatted(key));
+                    () -> key
+                            + IgnoredKeys.consequence(key)
+                                    .map(" is ignored: %s"::formatted)
+                                    .orElse(" is not supported in this version and is ignored"));
         } else if (HostLineReader.OF_NODES.contains(key)) {
             findings.key(
                     Kind.ADJUSTED,

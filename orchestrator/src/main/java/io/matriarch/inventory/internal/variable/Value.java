@@ -24,7 +24,7 @@ public final class Value {
 
     private final YamlNode node;
 
-    Value(String path, YamlNode node) {
+    public Value(String path, YamlNode node) {
         this(null, path, -1, node);
     }
 

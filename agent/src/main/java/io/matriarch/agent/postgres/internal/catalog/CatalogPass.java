@@ -69,7 +69,9 @@ final class CatalogPass {
         order.drops().stream().filter(object -> object.database().isPresent()).forEach(this::drop);
         attempt(ROLES, ROLES, maintenance, connection -> execute(ROLES, connection, roles(connection)));
         if (order.cause() != CatalogOrder.Cause.RESTORE) {
+            optionalExtensions(OptionalExtensions.TEMPLATE);
             settings.cluster().databases().forEach(this::database);
+            optionalExtensions(Sql.MAINTENANCE);
         }
         order.drops().stream().filter(object -> object.database().isEmpty()).forEach(this::drop);
         return new Result(
@@ -79,7 +81,7 @@ final class CatalogPass {
 
     private List<SqlStep> roles(Connection connection) throws SQLException {
         return order.cause() == CatalogOrder.Cause.RESTORE
-                ? RoleConvergence.planPasswords(RoleConvergence.read(connection), settings.rolePasswords())
+                ? RoleConvergence.planPasswords(RoleConvergence.read(connection), RoleConvergence.passwords(settings))
                 : Convergence.forRoles(connection, settings);
     }
 
@@ -131,6 +133,25 @@ final class CatalogPass {
         if (baseline != null
                 && made.present().filter(DatabaseConvergence::lacksBaseline).isPresent()) {
             execute(part, "baseline of " + spec.name(), connection, DatabaseConvergence.planBaseline(spec, baseline));
+        }
+    }
+
+    private void optionalExtensions(DatabaseName database) {
+        var extensions = new OptionalExtensions(settings.cluster());
+        var part = "optional extensions of database " + database;
+        if (extensions.databases().contains(database)
+                && isDue(part)
+                && maintenance
+                        .ask(Convergence.PATIENCE, connection -> OptionalExtensions.isOpen(connection, database))
+                        .toOptional()
+                        .orElse(true)) {
+            try (var sql = connections.apply(database)) {
+                attempt(
+                        part,
+                        part,
+                        sql,
+                        connection -> execute(part, connection, extensions.plan(connection, database)));
+            }
         }
     }
 

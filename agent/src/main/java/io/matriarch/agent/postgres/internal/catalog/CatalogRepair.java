@@ -97,7 +97,8 @@ final class CatalogRepair {
                 RoleConvergence.withheld(connection, replicator),
                 settings.replicationPassword(),
                 major));
-        steps.addAll(RoleConvergence.plan(sidecarRoles(), List.of(), present, settings.rolePasswords(), major));
+        steps.addAll(
+                RoleConvergence.plan(sidecarRoles(), List.of(), present, RoleConvergence.passwords(settings), major));
         return steps;
     }
 

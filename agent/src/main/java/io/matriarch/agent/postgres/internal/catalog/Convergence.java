@@ -149,7 +149,7 @@ public final class Convergence {
                 List.of(cluster.role(MetricsSpec.ROLE.name()).orElse(MetricsSpec.ROLE)),
                 List.of(),
                 RoleConvergence.read(connection),
-                settings.rolePasswords(),
+                RoleConvergence.passwords(settings),
                 major(connection));
     }
 
@@ -159,7 +159,7 @@ public final class Convergence {
                 settings.cluster().allRoles(),
                 grantees(settings.cluster()),
                 RoleConvergence.read(connection),
-                settings.rolePasswords(),
+                RoleConvergence.passwords(settings),
                 major(connection));
     }
 
@@ -170,7 +170,12 @@ public final class Convergence {
             Map<DatabaseName, DatabaseConvergence.Present> present,
             ClusterSettings cluster)
             throws SQLException {
-        return DatabaseConvergence.plan(spec, present, guests(spec.name(), cluster), major(connection));
+        var steps = DatabaseConvergence.plan(spec, present, guests(spec.name(), cluster), major(connection));
+        if (!present.containsKey(spec.name()) && DatabaseConvergence.needsLibc(connection, spec)) {
+            var creation = steps.getFirst();
+            steps.set(0, new SqlStep(creation.object(), creation.statement() + " LOCALE_PROVIDER libc"));
+        }
+        return steps;
     }
 
     /** The steps inside a database. */

@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres.internal.catalog;
 
 import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.agent.postgres.internal.server.SqlStep;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.DatabaseName;
@@ -347,5 +348,20 @@ final class DatabaseConvergence {
         return options.append(" CONNECTION LIMIT ")
                 .append(spec.connectionLimit())
                 .toString();
+    }
+
+    /** Whether a new database would inherit the builtin provider, which ignores the sort order that it declares. */
+    static boolean needsLibc(Connection connection, DatabaseSpec spec) throws SQLException {
+        return spec.more().provider().isEmpty()
+                && spec.template().orElse("template0").equals("template0")
+                && spec.more()
+                        .collation()
+                        .or(spec::locale)
+                        .filter(name -> !name.matches("(?i)C(\\.UTF-?8)?"))
+                        .isPresent()
+                && !Sql.values(
+                                connection,
+                                "SELECT 1 FROM pg_catalog.pg_database d WHERE datname = 'template0' AND pg_catalog.to_jsonb(d) ->> 'datlocprovider' = 'b'")
+                        .isEmpty();
     }
 }

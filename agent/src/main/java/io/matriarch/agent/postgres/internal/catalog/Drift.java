@@ -38,6 +38,7 @@ public final class Drift {
     public DriftReport by(Deadline deadline, List<CatalogObject> drops) {
         var found = drops.isEmpty() ? Optional.<List<CatalogObject>>empty() : find(drops, deadline);
         var problem = compare(deadline, true);
+        compareOptionalExtensions(deadline);
         return new DriftReport(
                 sentences(),
                 drops.isEmpty() || found.isPresent()
@@ -157,5 +158,16 @@ public final class Drift {
                 .stream()
                 .map(group -> group.getKey() + ": " + group.getValue())
                 .toList();
+    }
+
+    /** Only for a plan: a session in template1 holds up CREATE DATABASE. */
+    private void compareOptionalExtensions(Deadline deadline) {
+        var extensions = new OptionalExtensions(settings.cluster());
+        for (var database : extensions.databases()) {
+            look(
+                    database,
+                    deadline,
+                    connection -> Sql.acceptsWrites(connection) && steps.addAll(extensions.plan(connection, database)));
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.catalog;
 
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ScramVerifier;
@@ -8,6 +9,8 @@ import io.matriarch.agent.postgres.internal.server.SqlStep;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.RoleDetails;
 import io.matriarch.protocol.spec.RoleDetails.Grant;
 import io.matriarch.protocol.spec.RoleSpec;
@@ -26,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.util.PasswordUtil;
 
 /** The steps from the roles there are to the declared ones. Nothing is dropped here, and no membership revoked of which nothing is said. */
 public final class RoleConvergence {
@@ -338,5 +342,20 @@ public final class RoleConvergence {
         roles.forEach((role, groups) ->
                 named.put(new RoleName(role), groups.stream().map(RoleName::new).toList()));
         return named;
+    }
+
+    /** The declared passwords; with {@code pg_pwd_enc: md5}, their hashes. The exporters' role keeps SCRAM. */
+    static SortedMap<RoleName, Secret> passwords(ServerSettings settings) {
+        var passwords = new TreeMap<>(settings.rolePasswords());
+        if (settings.cluster().value(NamedSetting.PASSWORD_METHOD).orElseThrow().equals("md5")) {
+            passwords.replaceAll((role, secret) ->
+                    secret.isHash() || role.equals(MetricsSpec.ROLE.name()) ? secret : md5(role, secret));
+        }
+        return passwords;
+    }
+
+    @SuppressWarnings("deprecation") // MD5 is what the inventory asks for
+    private static Secret md5(RoleName role, Secret password) {
+        return new Secret(PasswordUtil.encodeMd5(role.value(), password.value().toCharArray()));
     }
 }

@@ -11,6 +11,8 @@ import io.matriarch.agent.postgres.internal.upgrade.UpgradeSettings;
 import io.matriarch.protocol.agent.ContentsReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.internal.defaults.DefaultParameters;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +46,9 @@ public final class DeclaredParameters {
     private volatile SortedMap<String, Integer> least = Collections.emptySortedMap();
     private volatile List<String> held = List.of();
     private volatile List<String> missing = List.of();
+
+    /** Searched once for each configuration, because a search may have to run a program. */
+    private volatile Optional<Programs> forDefaults = Optional.empty();
 
     public DeclaredParameters(
             Home home,
@@ -80,16 +85,39 @@ public final class DeclaredParameters {
 
     /** Those of {@code settings}, as far as the server takes them. */
     public Parameters of(ServerSettings settings) throws IOException {
-        var usual = settings.cluster()
-                .inside()
-                .tuning()
-                .map(tuning -> Tuning.of(tuning, Machine.at(directory)))
-                .map(TreeMap::new)
-                .orElseGet(TreeMap::new);
-        usual.putAll(HostDefaults.of(home, settings.cluster().parameters()));
+        var cluster = settings.cluster();
+        var defaults = new DefaultParameters(cluster);
+        forDefaults = defaults.apply() && programs.get() instanceof Programs.Search.Found(var found)
+                ? Optional.of(found)
+                : Optional.empty();
+        var usual = new TreeMap<String, String>(HostDefaults.of(home, cluster.parameters()));
+        cluster.inside().tuning().ifPresent(tuning -> {
+            var machine = Machine.at(defaults.apply() ? home.data() : directory);
+            usual.putAll(Tuning.of(tuning, machine));
+            if (defaults.apply()) {
+                usual.putAll(defaults.on(
+                        new DefaultParameters.Server(major(), machine.memory(), machine.cores(), machine.disk())));
+            }
+        });
+        usual.computeIfPresent(DefaultParameters.PRELOADED, (_, names) -> installed(names, cluster));
         usual.putAll(UpgradeSettings.storedIn(home.data()));
         return new Parameters(
-                settings.cluster().parameterMark(), loadable(judgedFor(settings).values()), usual, least);
+                cluster.parameterMark(), loadable(judgedFor(settings).values(), cluster), usual, least);
+    }
+
+    /** That of the data directory; 0 if its programs are not installed. */
+    private int major() {
+        return forDefaults.map(Programs::major).orElse(0);
+    }
+
+    /** A library that is only a default is left out, without a report, unless it is certain to be found. */
+    private String installed(String names, ClusterSettings cluster) {
+        return forDefaults
+                .filter(_ -> cluster.parameters()
+                        .getOrDefault("dynamic_library_path", "$libdir")
+                        .contains("$libdir"))
+                .map(found -> Libraries.installed(names, found))
+                .orElse("");
     }
 
     /** Another major version accepts other parameters, and has its own libraries. */
@@ -99,18 +127,25 @@ public final class DeclaredParameters {
     }
 
     /** Looked at each time: somebody may have installed what was missing. */
-    private SortedMap<String, String> loadable(SortedMap<String, String> values) {
+    private SortedMap<String, String> loadable(SortedMap<String, String> values, ClusterSettings cluster) {
         if (!Libraries.areIn(values) || !(programs.get() instanceof Programs.Search.Found(var found))) {
             missing = List.of();
             return values;
         }
         var loadable = libraries.of(values, found);
         missing = loadable.missing();
+        if (!installed(DefaultParameters.STATEMENTS, cluster).isEmpty()) {
+            loadable.parameters()
+                    .computeIfPresent(
+                            DefaultParameters.PRELOADED,
+                            (_, names) -> new DefaultParameters(cluster).withStatements(names));
+        }
         return loadable.parameters();
     }
 
     private Judged judgedFor(ServerSettings settings) throws IOException {
-        var declared = settings.cluster().parameters();
+        var declared = new DefaultParameters(settings.cluster()).refusable(major());
+        declared.putAll(settings.cluster().parameters());
         var known = judged;
         if (known == null || !known.declared().equals(declared)) {
             known = judge(declared);
@@ -185,7 +220,7 @@ public final class DeclaredParameters {
     private boolean areToBlame(ServerSettings settings, String why) throws IOException {
         var now = judgedFor(settings);
         var before = valuesIn(proven);
-        var others = new TreeMap<>(loadable(now.values()));
+        var others = new TreeMap<>(loadable(now.values(), settings.cluster()));
         others.entrySet().removeIf(entry -> entry.getValue().equals(before.get(entry.getKey())));
         var reason = ParameterCheck.reasonIn(why);
         var blamed = new TreeMap<String, String>();

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Libraries that a server shall load. It does not start without one of them, so those that the host lacks are left out. */
@@ -93,6 +94,13 @@ public final class Libraries {
     /** Whether a parameter is a list that has one of these. */
     static boolean names(String parameter, String value, List<String> libraries) {
         return LISTS.contains(parameter) && namesIn(value).stream().anyMatch(libraries::contains);
+    }
+
+    /** The libraries of that list that come with these programs. */
+    static String installed(String list, Programs programs) {
+        return programs.libraries().stream()
+                .flatMap(directory -> namesIn(list).stream().filter(name -> isThere(directory, directory, name)))
+                .collect(Collectors.joining(", "));
     }
 
     private static List<String> namesIn(String list) {

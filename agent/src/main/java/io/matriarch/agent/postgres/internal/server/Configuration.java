@@ -406,7 +406,9 @@ public record Configuration(
         values.put("wal_level", "logical");
         values.put("wal_log_hints", "on");
         values.put("hot_standby", "on");
-        values.put("password_encryption", "scram-sha-256");
+        values.put(
+                "password_encryption",
+                settings.cluster().value(NamedSetting.PASSWORD_METHOD).orElseThrow());
         values.put("synchronous_standby_names", waitsFor);
 
         // The agent, not the postmaster, decides what follows a crash: a standby may be the faster answer.
