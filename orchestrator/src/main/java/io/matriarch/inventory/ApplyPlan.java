@@ -335,7 +335,7 @@ public record ApplyPlan(List<PlanStep> steps) {
 
         void checkMode(DeclaredCluster declared, ClusterState state) {
             declared.variables().values().stream()
-                    .filter(_ -> state.lifecycle() == Lifecycle.UNKNOWN)
+                    .filter(_ -> !Declarations.mayHaveData(state))
                     .flatMap(variables -> Stream.ofNullable(variables.get("pg_mode")))
                     .filter(mode -> !IgnoredKeys.isHarmless("pg_mode", mode))
                     .findFirst()

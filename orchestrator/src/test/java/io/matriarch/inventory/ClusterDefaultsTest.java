@@ -72,6 +72,11 @@ final class ClusterDefaultsTest {
                 .containsExactly(new PlanStep.Unchanged(ORDERS).sentence());
         assertThat(warnings(read(state, NINE, USERS))).hasSize(9);
         assertThat(spec(read(removed, NINE, USERS)).settings()).isEqualTo(state.settings());
+        assertThat(spec(read(removed, PIGSTY, NINE, USERS)).settings().around().backups())
+                .isEqualTo(state.settings().around().backups());
+        assertThat(spec(read(NEW, "pg_defaults: none", NINE, USERS)).settings())
+                .as("with an empty journal")
+                .isEqualTo(state.settings());
     }
 
     @Test

@@ -158,9 +158,20 @@ public record AccessRules(
                 .toList();
     }
 
-    /** The same without what somebody declared. */
+    /** The same without the declared rules. Where no user would be left, the lines stay that PostgreSQL cannot reject. */
     AccessRules withoutDeclared() {
-        return new AccessRules(own, members, osUser, replicator, AccessSpec.NONE, standing, encrypted, others);
+        var plain = declared.rules().stream()
+                .map(rule -> new AccessRule(
+                        rule.title(),
+                        rule.scope(),
+                        rule.lines().stream().filter(AccessRules::isPlain).toList()))
+                .toList();
+        var rest = others.equals("reject") ? new AccessSpec(plain, true) : AccessSpec.NONE;
+        return new AccessRules(own, members, osUser, replicator, rest, standing, encrypted, others);
+    }
+
+    private static boolean isPlain(AccessRule.Line line) {
+        return line.method().matches("scram-sha-256|md5|reject") && (line.users() + line.databases()).matches("[^@/]*");
     }
 
     /** The text of pg_hba.conf. */
@@ -209,7 +220,7 @@ public record AccessRules(
         rules.add("# The members: to stream, to clone and to rewind.");
         memberNetworks().forEach(network -> rules.addAll(ofMember(network)));
         rules.addAll(theirs);
-        if (pools) {
+        if (pools && !others.equals("reject")) {
             rules.add("# PgBouncer.");
             memberNetworks().forEach(network -> rules.add(rule("host", "all", "all", network, "md5")));
         }

@@ -249,9 +249,9 @@ public record NamedSetting<T>(
     public static final NamedSetting<String> DEFAULTS = declare(
             "pg_defaults",
             "",
-            "Whose defaults apply: `matriarch` or `pigsty`. If not set, a new cluster has `matriarch`, and one that never had the key stays as it is.",
-            "matriarch or pigsty",
-            matching("matriarch|pigsty"));
+            "Whose defaults apply: `matriarch`, `pigsty`, or `none` as before 0.4.0. If not set, a new cluster has `matriarch`, and one that never had the key stays as it is.",
+            "matriarch, pigsty or none",
+            matching("matriarch|pigsty|none"));
 
     public static final NamedSetting<List<String>> OPTIONAL_EXTENSIONS = declare(
             "pg_optional_extensions",

@@ -10,7 +10,6 @@ import io.matriarch.inventory.internal.variable.TypedReader;
 import io.matriarch.inventory.internal.variable.Value;
 import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.protocol.cluster.ClusterState;
-import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.util.ArrayList;
@@ -55,20 +54,17 @@ public final class ClusterDefaults {
     private ClusterDefaults(HostVariables primary, @Nullable ClusterState state, boolean creates, Findings findings) {
         this.primary = primary;
         this.findings = findings;
-        var isDeclared = text(primary, KEY).isPresent();
-        // A removed cluster may have kept its data, so one without defaults stays without them.
-        if (state != null
-                && (Declarations.isThere(state)
-                        || (state.lifecycle() == Lifecycle.REMOVED
-                                && !isDeclared
-                                && state.settings()
-                                        .declared(NamedSetting.DEFAULTS)
-                                        .isEmpty()))) {
+        var declared = text(primary, KEY);
+        var wantsNone = declared.filter("none"::equals).isPresent();
+        if (state != null && Declarations.mayHaveData(state)) {
             recorded.add(state.settings());
             state.instances().keySet().forEach(id -> recorded.add(state.settingsOf(id)));
         }
-        isNew = recorded.isEmpty() && creates;
-        hasDefaults = isNew || isDeclared || recorded(NamedSetting.DEFAULTS).isPresent();
+        isNew = recorded.isEmpty() && creates && !wantsNone;
+        hasDefaults = !wantsNone
+                && (isNew
+                        || declared.isPresent()
+                        || recorded(NamedSetting.DEFAULTS).isPresent());
         hasData = !isNew
                 && !(hasDefaults
                         && state != null
@@ -125,7 +121,7 @@ public final class ClusterDefaults {
         if (primary.get(KEY).isEmpty()) {
             findings.adjusted(
                     derived(KEY, ""),
-                    "this looks like an inventory of Pigsty; set pg_defaults: pigsty for its tuning, locale, access rules and extensions, or matriarch to silence this notice");
+                    "this looks like an inventory of Pigsty; set pg_defaults: pigsty for its tuning, locale, extensions and stricter access rules; any value of pg_defaults ends this notice");
         }
     }
 
@@ -137,7 +133,7 @@ public final class ClusterDefaults {
         variables.compute(
                 KEY,
                 (key, _) -> primary.get(key)
-                        .filter(value -> !TypedReader.isNull(value))
+                        .filter(value -> hasDefaults && !TypedReader.isNull(value))
                         .orElse(null));
         for (var setting : ALL) {
             variables.compute(

@@ -3,6 +3,7 @@ package io.matriarch.inventory.internal.variable;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -54,5 +55,14 @@ public final class Declarations {
             case MANAGED, LEAVING -> true;
             case UNKNOWN, REMOVED -> false;
         };
+    }
+
+    /** Whether the cluster exists, or was removed or released without deleting its data. */
+    public static boolean mayHaveData(ClusterState state) {
+        return isThere(state)
+                || (state.lifecycle() == Lifecycle.REMOVED
+                        && state.removal()
+                                .filter(removal -> removal.deleteData())
+                                .isEmpty());
     }
 }

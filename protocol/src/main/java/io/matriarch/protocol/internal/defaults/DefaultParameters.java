@@ -21,12 +21,15 @@ public record DefaultParameters(ClusterSettings settings) {
             NamedSetting.PASSWORD_METHOD,
             NamedSetting.PRIMARY_DATABASE);
 
-    /** @param diskBytes the size of the volume with the data */
-    public record Server(int major, long memoryBytes, int cores, long diskBytes) {
+    /**
+     * @param diskBytes the size of the volume with the data
+     * @param walBytes the size of the volume with the WAL
+     */
+    public record Server(int major, long memoryBytes, int cores, long diskBytes, long walBytes) {
 
         /** For plans and the manual, which know no host. */
         public static Server typical(int major) {
-            return new Server(major, 32L << 30, 8, 500L << 30);
+            return new Server(major, 32L << 30, 8, 500L << 30, 500L << 30);
         }
     }
 
@@ -94,9 +97,6 @@ public record DefaultParameters(ClusterSettings settings) {
         if (major >= 18) {
             changed(NamedSetting.IO_METHOD)
                     .ifPresent(method -> values.put("io_method", method.equals("auto") ? "io_uring" : method));
-            if (arePigstys()) {
-                values.put("file_copy_method", "clone");
-            }
         }
         return values;
     }

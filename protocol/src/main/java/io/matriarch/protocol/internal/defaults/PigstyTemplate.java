@@ -126,11 +126,14 @@ record PigstyTemplate(ClusterSettings settings, DefaultParameters.Server server)
     }
 
     private void addDisk(Map<String, String> values) {
-        var unitGb = Math.clamp(Math.ceilDiv(server.diskBytes(), 20L << 30), 1, 100);
-        values.put("temp_file_limit", unitGb * byKind(1, 4, 1, 1) + "GB");
-        values.put("min_wal_size", unitGb + "GB");
-        values.put("max_wal_size", unitGb * 4 + "GB");
-        values.put("max_slot_wal_keep_size", unitGb * 6 + "GB");
+        values.put("temp_file_limit", twentieths(byKind(1, 4, 1, 1), server.diskBytes()));
+        values.put("min_wal_size", twentieths(1, server.walBytes()));
+        values.put("max_wal_size", twentieths(4, server.walBytes()));
+        values.put("max_slot_wal_keep_size", twentieths(6, server.walBytes()));
+    }
+
+    private static String twentieths(int count, long volumeBytes) {
+        return count * Math.clamp(Math.ceilDiv(volumeBytes, 20L << 30), 1, 100) + "GB";
     }
 
     private void addLibraries(Map<String, String> values) {

@@ -128,6 +128,11 @@ final class CatalogPass {
             execute(part, connection, DatabaseConvergence.planDrops(spec, DatabaseConvergence.readInside(connection)));
         }
         execute(part, connection, Convergence.inside(connection, spec, settings.cluster()));
+        var optional = new OptionalExtensions(settings.cluster());
+        if (made.isNew() && spec.template().isEmpty() && optional.databases().contains(OptionalExtensions.TEMPLATE)) {
+            // A database with its own encoding or locale comes from template0.
+            execute(part, connection, optional.plan(connection, spec.name()));
+        }
         failures.addAll(SqlStep.execute(connection, List.of(AS_ITS_SESSIONS)));
         var baseline = settings.baselines().get(spec.name());
         if (baseline != null

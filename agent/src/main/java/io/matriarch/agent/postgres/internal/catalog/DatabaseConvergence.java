@@ -350,18 +350,22 @@ final class DatabaseConvergence {
                 .toString();
     }
 
-    /** Whether a new database would inherit the builtin provider, which ignores the sort order that it declares. */
+    /** Whether a new database would inherit the builtin provider, which ignores the locale that it declares. */
     static boolean needsLibc(Connection connection, DatabaseSpec spec) throws SQLException {
-        return spec.more().provider().isEmpty()
-                && spec.template().orElse("template0").equals("template0")
-                && spec.more()
-                        .collation()
-                        .or(spec::locale)
-                        .filter(name -> !name.matches("(?i)C(\\.UTF-?8)?"))
-                        .isPresent()
-                && !Sql.values(
-                                connection,
-                                "SELECT 1 FROM pg_catalog.pg_database d WHERE datname = 'template0' AND pg_catalog.to_jsonb(d) ->> 'datlocprovider' = 'b'")
-                        .isEmpty();
+        if (spec.more().provider().isPresent()
+                || !spec.template().orElse("template0").equals("template0")) {
+            return false;
+        }
+        var builtin = Sql.values(connection, """
+                SELECT fields ->> 'datlocale' FROM pg_catalog.pg_database d, pg_catalog.to_jsonb(d) fields
+                WHERE datname = 'template0' AND fields ->> 'datlocprovider' = 'b'""");
+        return !builtin.isEmpty()
+                && (spec.encoding().filter(name -> !plain(name).equals("utf8")).isPresent()
+                        || Stream.of(
+                                        spec.locale(),
+                                        spec.more().collation(),
+                                        spec.more().characterType())
+                                .flatMap(Optional::stream)
+                                .anyMatch(name -> !builtin.contains(name)));
     }
 }

@@ -5,6 +5,7 @@ import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
 import io.matriarch.agent.postgres.internal.server.Parameters;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.upgrade.UpgradeSettings;
@@ -86,23 +87,43 @@ public final class DeclaredParameters {
     /** Those of {@code settings}, as far as the server takes them. */
     public Parameters of(ServerSettings settings) throws IOException {
         var cluster = settings.cluster();
-        var defaults = new DefaultParameters(cluster);
-        forDefaults = defaults.apply() && programs.get() instanceof Programs.Search.Found(var found)
+        var hasDefaults = new DefaultParameters(cluster).apply();
+        forDefaults = hasDefaults && programs.get() instanceof Programs.Search.Found(var found)
                 ? Optional.of(found)
                 : Optional.empty();
-        var usual = new TreeMap<String, String>(HostDefaults.of(home, cluster.parameters()));
-        cluster.inside().tuning().ifPresent(tuning -> {
-            var machine = Machine.at(defaults.apply() ? home.data() : directory);
-            usual.putAll(Tuning.of(tuning, machine));
-            if (defaults.apply()) {
-                usual.putAll(defaults.on(
-                        new DefaultParameters.Server(major(), machine.memory(), machine.cores(), machine.disk())));
-            }
-        });
-        usual.computeIfPresent(DefaultParameters.PRELOADED, (_, names) -> installed(names, cluster));
+        var values = new TreeMap<>(loadable(judgedFor(settings).values(), cluster));
+        var usual = new TreeMap<>(HostDefaults.of(home, cluster.parameters()));
+        cluster.inside()
+                .tuning()
+                .ifPresent(tuning -> usual.putAll(Tuning.of(tuning, Machine.at(hasDefaults ? wal() : directory))));
         usual.putAll(UpgradeSettings.storedIn(home.data()));
-        return new Parameters(
-                cluster.parameterMark(), loadable(judgedFor(settings).values(), cluster), usual, least);
+        if (hasDefaults) {
+            var machine = Machine.at(home.data());
+            var defaults = new DefaultParameters(cluster)
+                    .on(new DefaultParameters.Server(
+                            major(),
+                            machine.memory(),
+                            machine.cores(),
+                            machine.disk(),
+                            Machine.at(wal()).disk()));
+            defaults.computeIfPresent(DefaultParameters.PRELOADED, (_, names) -> installed(names, cluster));
+            withoutInherited(defaults).forEach(values::putIfAbsent);
+        }
+        return new Parameters(cluster.parameterMark(), values, usual, least);
+    }
+
+    private Path wal() {
+        return home.data().resolve("pg_wal");
+    }
+
+    /** An adopted server keeps each setting that it had. */
+    private SortedMap<String, String> withoutInherited(SortedMap<String, String> defaults) throws IOException {
+        if (!defaults.isEmpty()) {
+            InheritedConfiguration.of(home)
+                    .ifPresent(
+                            own -> defaults.keySet().removeAll(own.parameters().keySet()));
+        }
+        return defaults;
     }
 
     /** That of the data directory; 0 if its programs are not installed. */
@@ -144,7 +165,7 @@ public final class DeclaredParameters {
     }
 
     private Judged judgedFor(ServerSettings settings) throws IOException {
-        var declared = new DefaultParameters(settings.cluster()).refusable(major());
+        var declared = withoutInherited(new DefaultParameters(settings.cluster()).refusable(major()));
         declared.putAll(settings.cluster().parameters());
         var known = judged;
         if (known == null || !known.declared().equals(declared)) {

@@ -8,6 +8,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.VirtualAddressSpec;
 import java.nio.charset.StandardCharsets;
@@ -109,7 +110,9 @@ public record SiteAdvert(
                         + Optional.ofNullable(settings.rolePasswords().get(name))
                                 .map(Secret::value)
                                 .orElse(""));
-        return digest(Stream.concat(databases, users), settings);
+        // A site that demands SCRAM admits no user whose password the other has stored as MD5.
+        var method = settings.cluster().value(NamedSetting.PASSWORD_METHOD).filter("md5"::equals).stream();
+        return digest(Stream.concat(Stream.concat(databases, users), method), settings);
     }
 
     private static String digest(Stream<String> parts, ServerSettings settings) {
