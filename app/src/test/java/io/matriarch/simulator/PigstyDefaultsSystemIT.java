@@ -23,6 +23,7 @@ final class PigstyDefaultsSystemIT {
             saysWhatIsSlow(ops);
             changesToPigstys(ops);
             failsOverAndRejoins(ops);
+            isNotNewAfterARemovalThatKeepsItsData(ops);
             isBuiltAnewWithAllKeys(ops);
         }
     }
@@ -78,6 +79,16 @@ final class PigstyDefaultsSystemIT {
         ops.awaitHealth();
 
         assertThat(former.ask("select to_regclass('unreplicated') is null")).contains("t");
+    }
+
+    private static void isNotNewAfterARemovalThatKeepsItsData(OperatedLab ops) throws Exception {
+        ops.succeed("remove", ops.cluster, "--yes");
+        var inventory = OperatedLab.FILES.inventory();
+        var other = Files.writeString(inventory.resolveSibling("other.yml"), Files.readString(inventory) + "        pg_provision: false\n");
+
+        assertThat(ops.matriarch("apply", other.toString())).satisfies(ran -> assertThat(ran.exitCode()).isZero())
+                .asString().contains("pg_provision is ignored");
+        ops.awaitHealth();
     }
 
     /** The hosts share one file system, so each has its own pg_fs_main. */

@@ -53,6 +53,11 @@ public interface ClusterGateway {
     /** All managed clusters, by name; fails when one does not answer. */
     CompletionStage<List<ClusterView>> all();
 
+    /** The same with the removed clusters, whose data may still be on their hosts. */
+    default CompletionStage<List<ClusterView>> allWithRemoved() {
+        return all();
+    }
+
     /** Every cluster that has been heard of, and the answer of each for itself; empty from one that is managed no longer. */
     CompletionStage<SortedMap<ClusterName, CompletionStage<Optional<ClusterView>>>> each();
 }

@@ -1,5 +1,6 @@
 package io.matriarch.inventory;
 
+import io.matriarch.protocol.internal.defaults.DefaultParameters;
 import io.matriarch.inventory.PlanStep.AddInstance;
 import io.matriarch.inventory.PlanStep.ChangeInstance;
 import io.matriarch.inventory.PlanStep.ChangeSettings;
@@ -335,7 +336,7 @@ public record ApplyPlan(List<PlanStep> steps) {
 
         void checkMode(DeclaredCluster declared, ClusterState state) {
             declared.variables().values().stream()
-                    .filter(_ -> !Declarations.mayHaveData(state))
+                    .filter(_ -> !Declarations.isThere(state) && new DefaultParameters(declared.spec().settings()).apply())
                     .flatMap(variables -> Stream.ofNullable(variables.get("pg_mode")))
                     .filter(mode -> !IgnoredKeys.isHarmless("pg_mode", mode))
                     .findFirst()

@@ -1,5 +1,6 @@
 package io.matriarch.cluster.sharding;
 
+import java.util.stream.Collectors;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
@@ -161,16 +162,15 @@ public final class ShardedClusters implements ClusterGateway {
 
     @Override
     public CompletionStage<List<ClusterView>> all() {
-        return each().thenCompose(each -> {
-            var views = each.values().stream()
-                    .map(CompletionStage::toCompletableFuture)
-                    .toList();
+        return allWithRemoved().thenApply(views -> views.stream().filter(ShardedClusters::isOurs).collect(Collectors.toCollection(ArrayList::new)));
+    }
+
+    @Override
+    public CompletionStage<List<ClusterView>> allWithRemoved() {
+        return known().thenCompose(names -> {
+            var views = names.stream().map(name -> requests.view(entity(name)).toCompletableFuture()).toList();
             return CompletableFuture.allOf(views.toArray(CompletableFuture[]::new))
-                    .thenApply(done -> {
-                        var found = new ArrayList<ClusterView>();
-                        views.forEach(view -> view.join().ifPresent(found::add));
-                        return found;
-                    });
+                    .thenApply(_ -> views.stream().map(CompletableFuture::join).toList());
         });
     }
 

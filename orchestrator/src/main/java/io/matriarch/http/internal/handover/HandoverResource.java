@@ -1,5 +1,6 @@
 package io.matriarch.http.internal.handover;
 
+import io.matriarch.inventory.internal.variable.Declarations;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
@@ -153,7 +154,7 @@ public final class HandoverResource {
         var request = Bodies.read(call.allowing(), ApplyRequest.class);
         var by = call.attribution();
         var dryRun = request.dryRun().orElse(false);
-        return gateway.all()
+        return gateway.allWithRemoved()
                 .thenCompose(views -> journal.async(() ->
                         unmanaged(ApplyResource.read(request, placements.lookup(call.caller(), views)), views)))
                 .thenCompose(declared ->
@@ -191,6 +192,7 @@ public final class HandoverResource {
     private DeclaredCluster unmanaged(Inventory declared, List<ClusterView> views) {
         var current = new TreeMap<ClusterName, ClusterState>();
         views.forEach(view -> current.put(view.state().name(), view.state()));
+        current.values().removeIf(state -> !Declarations.isThere(state));
         var names = declared.clusters().keySet().stream()
                 .filter(name -> !current.containsKey(name))
                 .toList();

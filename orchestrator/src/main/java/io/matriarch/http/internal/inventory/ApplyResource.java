@@ -140,7 +140,7 @@ public final class ApplyResource {
         var by = call.attribution();
         var until = request.after().map(_ -> clock.instant().plus(PART)).orElse(Instant.MAX);
         var after = request.after().orElse("");
-        return gateway.all()
+        return gateway.allWithRemoved()
                 .thenCompose(views -> journal.async(() ->
                         read(request, placements.lookup(call.caller(), views).creating())))
                 .thenCompose(inventory -> placements.ofClusters(
