@@ -26,6 +26,9 @@ final class EtcdMembersSystemIT {
     private final Path directory;
     private final TestHosts hosts = TestHosts.boot("members", SUBNET, 11, 3);
 
+    private String clusters = "";
+    private String certificate = "member.pem";
+
     EtcdMembersSystemIT(@TempDir Path directory) {
         this.directory = directory;
     }
@@ -45,6 +48,14 @@ final class EtcdMembersSystemIT {
         assertThat(prepare(List.of(1, 2, 3))).contains("the hosts are ready");
         assertVoters(3, 3);
 
+        // From here on etcd requires users, also for an inventory that has no cluster.
+        clusters =
+                ", pg-a: { hosts: { %s.11: { pg_seq: 1, pg_role: primary } }, vars: { pg_cluster: pg-a, pg_etcd_login: true } }"
+                        .formatted(SUBNET);
+        assertThat(prepare(List.of(1, 2, 3))).contains("turn on authentication", "the hosts are ready");
+        clusters = "";
+        certificate = "root.pem";
+
         hosts.run(2, "systemctl stop matriarch-etcd; rm -r /var/lib/matriarch-etcd")
                 .orThrow();
         assertThat(prepare(List.of(1, 2, 3))).contains("remove the member", "the hosts are ready");
@@ -58,6 +69,13 @@ final class EtcdMembersSystemIT {
         assertVoters(2, 2);
         assertThat(hosts.run(1, "systemctl is-enabled matriarch-etcd").output()).contains("disabled");
         assertThat(prepare(List.of(1, 2, 3))).contains("move its data away", "nothing was changed");
+
+        // Only etcd's leader promotes a member now, and here it is the one that leaves the group.
+        hosts.run(1, "rm -r /var/lib/matriarch-etcd /etc/default/matriarch-etcd")
+                .orThrow();
+        var follower = etcdctl(2, "endpoint status").contains(", true, ") ? 3 : 2;
+        assertThat(prepare(List.of(1, follower), REMOVE)).contains("the hosts are ready");
+        assertVoters(1, 2);
     }
 
     private void assertVoters(int host, int count) {
@@ -68,8 +86,8 @@ final class EtcdMembersSystemIT {
     private String etcdctl(int host, String arguments) {
         return hosts.run(
                         host,
-                        "cd /etc/matriarch-etcd; etcdctl --cacert ca.crt --cert member.pem --key member.pem --endpoints https://%s.1%d:2379 %s"
-                                .formatted(SUBNET, host, arguments))
+                        "cd /etc/matriarch-etcd; etcdctl --cacert ca.crt --cert %s --key %s --endpoints https://%s.1%d:2379 %s"
+                                .formatted(certificate, certificate, SUBNET, host, arguments))
                 .orThrow();
     }
 
@@ -78,7 +96,7 @@ final class EtcdMembersSystemIT {
                 group.stream().map(host -> "%s.1%d: {}".formatted(SUBNET, host)).collect(Collectors.joining(", "));
         Files.writeString(
                 directory.resolve("inventory.yml"),
-                "all: { children: { etcd: { hosts: { %s } } } }".formatted(members));
+                "all: { children: { etcd: { hosts: { %s } }%s } }".formatted(members, clusters));
         Files.writeString(
                 directory.resolve("matriarch.conf"),
                 "matriarch { data-directory = \"%1$s\", ssh { identity-file = \"%2$s\", known-hosts = \"%3$s\" } }"

@@ -15,11 +15,15 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** Runs the code blocks of docs/getting-started.md on bare hosts, at the page's addresses, and examines the result. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class GettingStartedSystemIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -28,6 +32,9 @@ final class GettingStartedSystemIT {
     private static final Pattern ETCDCTL = Pattern.compile("```\n(export ETCDCTL.*?)```", Pattern.DOTALL);
 
     private static final int ORCHESTRATOR = 1;
+    private static final String CLIENT_FILES = "/var/lib/matriarch/orchestrator/data/etcd";
+    private static final String AWAIT_STANDBYS =
+            "timeout 120 sh -c 'until [ $(matriarch list | grep -c streaming) = 2 ]; do sleep 1; done'";
 
     /** At 10.10.10.14, which the page does not use. */
     private static final int SPARE = 5;
@@ -61,7 +68,7 @@ final class GettingStartedSystemIT {
             }
         }
         // The page ends with a switchover, which returns before the old primary has rejoined.
-        type("timeout 120 sh -c 'until [ $(matriarch list | grep -c streaming) = 2 ]; do sleep 1; done'");
+        type(AWAIT_STANDBYS);
     }
 
     @AfterAll
@@ -111,16 +118,18 @@ final class GettingStartedSystemIT {
 
     @Test
     void anOrchestratorThatHasLostItsEtcdCertificateGetsOneFromAnAgentOrFromPrepare() {
-        var remove = "sudo rm -r /var/lib/matriarch/orchestrator/data/etcd\n";
+        applyLogin(false);
+        var remove = "sudo rm -r " + CLIENT_FILES + "\n";
         var healthy = "timeout 180 sh -c 'until sudo matriarch doctor >/dev/null; do sleep 1; done'";
         var epochs = "matriarch list --output json | grep -o '\"epoch\" *: *[0-9]*'";
         var before = type(epochs);
 
         type("sudo systemctl stop matriarch\n" + remove + "sudo systemctl start matriarch\n" + healthy);
         assertThat(type(remove + "sudo matriarch prepare inventory.yml"))
-                .contains("issue the etcd client certificate", "the hosts are ready; 3 steps done");
+                .contains("issue the etcd client certificate", "the hosts are ready; 9 steps done");
+        applyLogin(true);
 
-        type("timeout 120 sh -c 'until [ $(matriarch list | grep -c streaming) = 2 ]; do sleep 1; done'");
+        type(AWAIT_STANDBYS);
         assertThat(type(epochs)).isEqualTo(before);
     }
 
@@ -185,6 +194,103 @@ final class GettingStartedSystemIT {
                 .contains("pg_data /var/lib/postgresql/%s/main is not empty and is left alone".formatted(major))
                 .contains("the hosts are ready");
         assertThat(hosts.run(SPARE, existing).orThrow()).startsWith("42|").isEqualTo(before);
+    }
+
+    @Test
+    void patronictlListsTheMembers() {
+        hosts.run(
+                        2,
+                        "systemctl mask patroni; apt-get install -y --no-install-recommends patroni python3-etcd python3-idna")
+                .orThrow();
+
+        assertThat(hosts.run(2, "patronictl -c /etc/matriarch-etcd/patronictl.yml list pg-test")
+                        .orThrow())
+                .contains("Leader", "pg-test-1", "pg-test-2", "pg-test-3");
+    }
+
+    @Test
+    void theClusterChangesBetweenTheSharedCertificateAndItsLoginWithNoFailedWrite() throws IOException {
+        var before = postmastersAndLease();
+        type("""
+                url=postgres://app:secret@10.10.10.12:5433/app
+                psql $url -c 'CREATE TABLE tick (at timestamptz)'
+                { until [ -e stop ]; do echo 'INSERT INTO tick VALUES (now());'; sleep 0.05; done | psql -q $url || true; touch stopped; } >errors 2>&1 &
+                """);
+
+        applyLogin(false);
+        // This leaves an etcd that has never had users.
+        etcdctl(
+                "etcdctl auth disable; for name in $(etcdctl user list); do etcdctl user delete $name; etcdctl role delete $name; done");
+        type("sudo rm -r %1$s/root %1$s/logins".formatted(CLIENT_FILES));
+        assertThat(type("sudo matriarch prepare inventory.yml"))
+                .contains("turn on authentication", "the hosts are ready");
+        applyLogin(true);
+
+        type(
+                "sed s/pg-test/pg-other/ inventory.yml | sed '/10.10.10.1[23]: . pg_seq/d; s/11: . pg_seq/14: { pg_seq/' >other.yml");
+        assertThat(hosts.runAsAdmin(ORCHESTRATOR, "matriarch apply other.yml --dry-run")
+                        .output())
+                .contains("pg_etcd_login is true, but this orchestrator lacks the certificate");
+
+        type("touch stop; timeout 60 sh -c 'until [ -e stopped ]; do sleep 0.2; done'");
+        assertThat(type("cat errors")).isEmpty();
+        assertThat(type("psql -At postgres://app:secret@10.10.10.12:5433/app -c 'SELECT count(*) > 20 FROM tick'"))
+                .startsWith("t");
+        assertThat(postmastersAndLease()).isEqualTo(before);
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void theLoginAloneSufficesForAgentsThatDecideAndForAnOrchestratorWithoutItsFiles() throws IOException {
+        etcdctl("etcdctl user delete matriarch");
+        var status = etcdctl("etcdctl endpoint status --cluster | grep ', true, '");
+        var etcdLeader = status.substring("https://".length(), status.indexOf(":2379"));
+        type("matriarch host drain %1$s; matriarch host undrain %1$s; %2$s".formatted(etcdLeader, AWAIT_STANDBYS));
+        assertThat(etcdctl("etcdctl endpoint status --cluster | grep ', true, '"))
+                .doesNotContain(etcdLeader);
+        var primary = Integer.parseInt(etcdctl("etcdctl get /pg/pg-test/leader --print-value-only | cut -d- -f3"));
+
+        type("sudo systemctl stop matriarch; sudo rm -r " + CLIENT_FILES);
+        hosts.crash(primary + 1);
+        type(
+                "timeout 180 sh -c 'until timeout 5 psql postgres://app:secret@10.10.10.1%d:5433/app -c \"DELETE FROM greeting\"; do sleep 1; done'"
+                        .formatted(primary % 3 + 1));
+        hosts.start(primary + 1);
+
+        type("sudo systemctl start matriarch\n" + AWAIT_STANDBYS);
+        type("matriarch switchover pg-test");
+    }
+
+    /** Returns when every agent uses the certificate that the key selects. */
+    private void applyLogin(boolean login) {
+        type("sed 's/pg_etcd_login: true/pg_etcd_login: %s/' inventory.yml >next.yml; matriarch apply next.yml"
+                .formatted(login));
+        var line = type("sudo sed -n '/BEGIN CERT/{n;p;q}' %s/%s10.10.10.11_2379.pem"
+                        .formatted(CLIENT_FILES, login ? "logins/pg-test@%2Fpg%2F/" : ""))
+                .strip();
+        for (var host = 2; host < SPARE; host++) {
+            hosts.run(
+                            host,
+                            "timeout 60 sh -c 'until grep -qF %s /var/lib/matriarch/pg-test-*/agent/etcd.json; do sleep 0.2; done'"
+                                    .formatted(line))
+                    .orThrow();
+        }
+    }
+
+    private String postmastersAndLease() throws IOException {
+        return IntStream.range(2, SPARE)
+                        .mapToObj(
+                                host -> hosts.run(host, "pgrep -o -x postgres").orThrow())
+                        .toList()
+                + etcdctl("etcdctl get /pg/pg-test/leader -w fields | grep 'Lease\\|CreateRevision'");
+    }
+
+    private String etcdctl(String script) throws IOException {
+        var commands = ETCDCTL.matcher(Files.readString(ROOT.resolve("docs/etcd.md")));
+        assertThat(commands.find()).isTrue();
+        return hosts.run(2, commands.group(1).strip() + " >/dev/null\n" + script)
+                .orThrow()
+                .strip();
     }
 
     private String type(String commands) {

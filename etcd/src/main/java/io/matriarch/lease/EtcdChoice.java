@@ -1,5 +1,6 @@
 package io.matriarch.lease;
 
+import io.matriarch.lease.internal.admin.LoginFiles;
 import io.matriarch.protocol.agent.EtcdAccess;
 import java.util.List;
 import java.util.Optional;
@@ -75,9 +76,21 @@ public record EtcdChoice(List<String> configured, EtcdAccess access, Optional<Et
                 .orElse(access);
     }
 
-    /** Reads {@link #access(List)} again for each new connection. */
+    /**
+     * The certificate of etcd's user root, if {@code prepare} has issued one from the CA that {@code ofAgents} trusts, and otherwise
+     * {@code ofAgents}. The result must not be sent to an agent.
+     *
+     * @throws java.io.UncheckedIOException if its file is unreadable
+     */
+    public EtcdAccess asOrchestrator(List<String> urls, EtcdAccess ofAgents) {
+        return files().flatMap(files -> new LoginFiles(files).root().find(urls))
+                .filter(root -> root.authorities().equals(ofAgents.authorities()))
+                .orElse(ofAgents);
+    }
+
+    /** Reads the orchestrator's certificates again for each new connection. */
     public EtcdAdmission admission(List<String> declared) {
-        var admission = new EtcdAdmission(access, () -> access(declared));
+        var admission = new EtcdAdmission(access, () -> asOrchestrator(urls(declared), access(declared)));
         prepared.ifPresent(files -> admission.keepAddressesIn(files.directory()));
         return admission;
     }

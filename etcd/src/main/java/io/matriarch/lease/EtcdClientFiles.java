@@ -1,5 +1,6 @@
 package io.matriarch.lease;
 
+import io.matriarch.lease.internal.admin.LoginFiles;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import java.io.ByteArrayInputStream;
@@ -79,11 +80,13 @@ public record EtcdClientFiles(Path directory) {
                 "\n", client.key().value().strip(), client.certificates().strip(), authority.strip(), ""));
     }
 
-    /** Stores the certificates that an agent has for these members, if {@code prepare} has issued them and there are none here. */
+    /** Stores the certificate that an agent has for these members, if it is the shared one of {@code prepare} and there is none here. */
     synchronized void recover(List<String> urls, EtcdAccess access) {
-        var authority = access.authorities().filter(EtcdClientFiles::isFromPrepare);
+        var authority = access.authorities().filter(pem -> subject(pem).contains("CN=" + CA_NAME));
         if (authority.isEmpty()
-                || access.identity().isEmpty()
+                || access.identity()
+                        .filter(own -> subject(own.certificates()).equals("CN=" + LoginFiles.SHARED_USER))
+                        .isEmpty()
                 || urls.stream().map(this::file).anyMatch(Files::exists)) {
             return;
         }
@@ -104,14 +107,14 @@ public record EtcdClientFiles(Path directory) {
         }
     }
 
-    private static boolean isFromPrepare(String authority) {
+    private static String subject(String text) {
         try {
-            var pem = new ByteArrayInputStream(authority.getBytes(StandardCharsets.US_ASCII));
+            var pem = new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII));
             var certificate =
                     (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem);
-            return certificate.getSubjectX500Principal().getName().contains("CN=" + CA_NAME);
+            return certificate.getSubjectX500Principal().getName();
         } catch (CertificateException none) {
-            return false;
+            return "";
         }
     }
 }

@@ -34,6 +34,7 @@ final class EtcdMember {
     private volatile boolean hasAsked;
 
     private volatile boolean closed;
+    private volatile boolean logsFailures = true;
 
     /**
      * One that was opened by {@code access}.
@@ -56,6 +57,12 @@ final class EtcdMember {
                 ? Optional.empty()
                 : Optional.of(new EtcdNameResolvers(endpoint, admission.addressesOf(endpoint.host())));
         this.interceptors = interceptors;
+    }
+
+    /** For a caller that reports failures itself. */
+    EtcdMember withoutLog() {
+        logsFailures = false;
+        return this;
     }
 
     /** @throws StatusRuntimeException when it did not do what it was asked for, or nobody knows */
@@ -143,7 +150,7 @@ final class EtcdMember {
     }
 
     private void failed(String why) {
-        if (!failing && !closed) {
+        if (logsFailures && !failing && !closed) {
             failing = true;
             LOG.warn(
                     "etcd at {} {}: {}",

@@ -19,7 +19,8 @@ record GrpcMemberSession(EtcdMember member, Ticker ticker) implements MemberSess
     private static final EventLoopGroup LOOP = EtcdChannels.newLoop();
 
     static MemberSession open(String url, EtcdAdmission admission, Ticker ticker) {
-        return new GrpcMemberSession(new EtcdMember(EtcdEndpoint.parse(url), admission, LOOP, List.of()), ticker);
+        return new GrpcMemberSession(
+                new EtcdMember(EtcdEndpoint.parse(url), admission, LOOP, List.of()).withoutLog(), ticker);
     }
 
     @Override

@@ -5,6 +5,8 @@ import static io.matriarch.host.internal.survey.Installation.ORCHESTRATOR;
 import io.matriarch.host.internal.etcd.EtcdAdministration;
 import io.matriarch.host.internal.etcd.EtcdCertificateSurvey;
 import io.matriarch.host.internal.etcd.EtcdCertificates;
+import io.matriarch.host.internal.etcd.EtcdCredentials;
+import io.matriarch.host.internal.etcd.EtcdLogins;
 import io.matriarch.host.internal.etcd.EtcdMembership;
 import io.matriarch.host.internal.etcd.EtcdPlanner;
 import io.matriarch.host.internal.etcd.EtcdStatus;
@@ -22,6 +24,7 @@ import io.matriarch.host.internal.survey.Resources;
 import io.matriarch.host.internal.survey.Step;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.host.internal.survey.Topology;
+import io.matriarch.lease.internal.admin.LoginFiles;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.discard.Destruction;
@@ -153,9 +156,7 @@ public final class Prepare {
     }
 
     private Result run(String publicKey, List<SshKeys.NewKey> newKeys) throws IOException, InterruptedException {
-        var etcd = declared.etcdHosts().isEmpty()
-                ? Optional.<EtcdAdministration>empty()
-                : new EtcdSurvey(installation, topology).administration(request.clock(), request.sleeper());
+        var etcd = administration();
         var answering = etcd.stream()
                 .flatMap(found -> found.urls().stream())
                 .map(EtcdSurvey::host)
@@ -170,6 +171,7 @@ public final class Prepare {
         var phases = List.of(plans.stream().map(host -> host.steps(false)).toList(), certificates.hosts(), starts);
         var remote = phases.stream().flatMap(List::stream).toList();
         var count = local.size()
+                + certificates.userSteps().size()
                 + members.steps().size()
                 + remote.stream().mapToInt(host -> host.steps().size()).sum();
         if (Finding.anyError(findings)) {
@@ -182,6 +184,7 @@ public final class Prepare {
                     .forEach(
                             host -> host.steps().forEach(step -> say(host.host().name(), step.description())));
             members.steps().forEach(step -> say("etcd", step.description()));
+            certificates.userSteps().forEach(step -> say("etcd", step));
             var replaced = local.stream()
                     .filter(step -> step.replaces() && Files.exists(step.file()))
                     .map(LocalStep::file)
@@ -197,8 +200,10 @@ public final class Prepare {
         if (!apply(local) || !phases.stream().allMatch(this::applyOnHosts)) {
             return result(Stage.INCOMPLETE, count);
         }
+        // This run may have issued the certificate of etcd's user root, which a change of members needs.
+        var admin = members.steps().isEmpty() || certificates.clients().isEmpty() ? etcd : administration();
         for (var change : members.steps()) {
-            if (!apply(change, etcd.orElseThrow())) {
+            if (!apply(change, admin.orElseThrow())) {
                 return result(Stage.INCOMPLETE, count);
             }
         }
@@ -206,12 +211,22 @@ public final class Prepare {
                 || starts.stream().anyMatch(host -> !host.steps().isEmpty())) {
             awaitEtcd();
         }
+        certificates.createUsers(step -> say("etcd", step), request.sleeper()).ifPresent(findings::add);
+        if (Finding.anyError(findings)) {
+            return result(Stage.INCOMPLETE, count);
+        }
         request.progress().accept("checking the result");
         findings.addAll(new Doctor(installation, request.options(), request.clock()).etcdAndHosts(topology, Map.of()));
         return result(Stage.APPLIED, count);
     }
 
-    private List<LocalStep> localSteps(List<SshKeys.NewKey> newKeys, Map<String, Secret> etcdClients) {
+    private Optional<EtcdAdministration> administration() {
+        return declared.etcdHosts().isEmpty()
+                ? Optional.empty()
+                : new EtcdSurvey(installation, topology).administration(request.clock(), request.sleeper());
+    }
+
+    private List<LocalStep> localSteps(List<SshKeys.NewKey> newKeys, Map<Path, Secret> etcdClients) {
         var ssh = installation.ssh();
         var steps = new ArrayList<LocalStep>();
         newKeys.forEach(key -> steps.add(new LocalStep(
@@ -224,20 +239,19 @@ public final class Prepare {
                         ssh.knownHostsFile(),
                         new Secret(added.key().line() + "\n"),
                         false)));
-        etcdClients.forEach((url, text) -> {
-            var file = installation.etcdClientFiles().file(url);
+        etcdClients.forEach((file, text) -> {
             var description = Files.exists(file)
-                    ? "renew the etcd client certificate %s; agents receive it with the next apply"
+                    ? "renew the etcd client certificate %s; agents receive theirs with the next apply"
                     : "issue the etcd client certificate %s";
             steps.add(new LocalStep(description.formatted(file), file, text, true));
         });
         return steps;
     }
 
-    private EtcdCertificates.Changes planCertificates(
-            List<PreparePlan> plans, Set<String> answering, EtcdMembership.Changes membership) {
+    private EtcdCredentials planCertificates(
+            List<PreparePlan> plans, Set<String> answering, EtcdMembership.Changes membership) throws IOException {
         if (Finding.anyError(findings)) {
-            return EtcdCertificates.Changes.NONE;
+            return EtcdCredentials.NONE;
         }
         var created = plans.stream()
                 .filter(host -> host.plan().steps().stream().anyMatch(EtcdPlanner::enablesTls))
@@ -246,8 +260,10 @@ public final class Prepare {
         membership.starting().filter(EtcdMembership.Join::encrypted).forEach(join -> created.add(join.host()));
         var members =
                 new EtcdCertificateSurvey(installation, trust, findings::add).members(declared, answering, created);
-        var changes = new EtcdCertificates(request.clock().instant(), SecureChance.system())
-                .plan(members, declared.etcdHosts().size());
+        var changes = new EtcdLogins(
+                        new EtcdCertificates(request.clock().instant(), SecureChance.system()),
+                        new LoginFiles(installation.etcdClientFiles()))
+                .plan(members, declared);
         findings.addAll(changes.findings());
         return changes;
     }

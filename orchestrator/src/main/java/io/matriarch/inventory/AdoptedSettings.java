@@ -79,6 +79,12 @@ final class AdoptedSettings {
                                 .formatted(pair.getFirst().key(), pair.getLast().key()));
             }
         }
+        if (settings.usesExternalEtcd()
+                && settings.value(NamedSetting.ETCD_LOGIN).orElse(false)) {
+            findings.adjusted(
+                    at(NamedSetting.ETCD_LOGIN.key()),
+                    "pg_etcd_login has no effect with pg_etcd_external; declare pg_etcd_username or pg_etcd_cert");
+        }
         if (settings.declared(NamedSetting.UPSTREAM_SLOT).isPresent()
                 && settings.inside().upstream().isEmpty()) {
             findings.adjusted(

@@ -127,7 +127,8 @@ final class ClusterEtcds implements LeaderWatch, EtcdCaller.Source {
 
         @Override
         public Runnable connect(EtcdConnection next) {
-            return () -> use(next);
+            var own = etcds.asOrchestrator(next);
+            return () -> use(own);
         }
 
         private synchronized void use(EtcdConnection next) {
@@ -215,7 +216,7 @@ final class ClusterEtcds implements LeaderWatch, EtcdCaller.Source {
         }
 
         private EtcdPool.Use open() {
-            return pool.open(etcds.inUse(cluster, settings), settings.usesExternalEtcd());
+            return pool.open(etcds.asOrchestrator(etcds.inUse(cluster, settings)), settings.usesExternalEtcd());
         }
 
         @Override

@@ -197,7 +197,9 @@ public final class Orchestrator implements AutoCloseable {
             JdbcEventLog eventLog,
             ActorSystem<Void> system) {
         var voters = new ProbedVoters(
-                state -> etcds.inUse(state.name(), state.settings()), InstantSource.system(), Sleeper.system());
+                state -> etcds.asOrchestrator(etcds.inUse(state.name(), state.settings())),
+                InstantSource.system(),
+                Sleeper.system());
         var access = new HostAccess(connector.hostPrograms(), voters, new Semaphore(0));
         keep(new HostCoordinator(
                 clusters,

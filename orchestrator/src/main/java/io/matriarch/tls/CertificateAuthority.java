@@ -213,7 +213,10 @@ public final class CertificateAuthority {
         var name = new X500NameBuilder();
         unit.ifPresent(value -> name.addRDN(BCStyle.OU, new DERUTF8String(value)));
         var shortened = commonName.substring(0, Math.min(commonName.length(), LONGEST_COMMON_NAME));
-        return name.addRDN(BCStyle.CN, new DERUTF8String(shortened)).build();
+        if (!shortened.isEmpty()) {
+            name.addRDN(BCStyle.CN, new DERUTF8String(shortened));
+        }
+        return name.build();
     }
 
     private static X509v3CertificateBuilder builder(

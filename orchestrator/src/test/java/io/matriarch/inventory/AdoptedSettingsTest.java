@@ -74,4 +74,12 @@ class AdoptedSettingsTest {
     private static String withNames(String first) {
         return ordersWith().replace("pg_seq: 1,", "pg_seq: 1, patroni_name: " + first + ",");
     }
+
+    @Test
+    void anExternalEtcdGetsNoLoginFromPrepare() {
+        assertNotices(
+                        accepted(ordersWith("pg_etcd_external: true", "pg_etcd_login: true")),
+                        InventoryNotice.Kind.ADJUSTED)
+                .anyMatch(notice -> notice.contains("pg_etcd_login has no effect"));
+    }
 }

@@ -9,6 +9,7 @@ import io.matriarch.lease.internal.EtcdFailure;
 import io.matriarch.lease.internal.EtcdTransition;
 import io.matriarch.lease.internal.EtcdTransition.Survey;
 import io.matriarch.lease.internal.EtcdTransition.Verdict;
+import io.matriarch.lease.internal.admin.ClusterLogin;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.ClusterName;
@@ -16,6 +17,7 @@ import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.internal.etcd.EtcdMove.Outcome;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
@@ -61,6 +63,10 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
     public List<Finding> check(Inventory inventory, Collection<ClusterState> current, boolean mayMove) {
         var findings = new ArrayList<Finding>();
         server.reload().map(Notice::new).ifPresent(findings::add);
+        inventory
+                .clusters()
+                .values()
+                .forEach(cluster -> missingLogin(cluster.spec()).ifPresent(findings::add));
         var differing = new ArrayList<Supplier<List<Finding>>>();
         for (var state : current) {
             var next = inventory.cluster(state.name());
@@ -97,6 +103,17 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
                 .gather(Gatherers.mapConcurrent(AT_ONCE, Supplier::get))
                 .forEach(findings::addAll);
         return findings.stream().distinct().toList();
+    }
+
+    private Optional<Finding> missingLogin(ClusterSpec spec) {
+        try {
+            if (ClusterLogin.of(spec.name(), spec.settings()).isPresent()) {
+                settings.unchecked(spec.name(), spec.settings());
+            }
+            return Optional.empty();
+        } catch (UncheckedIOException | IllegalArgumentException missing) {
+            return Optional.of(new Refused(spec.name(), String.valueOf(missing.getMessage())));
+        }
     }
 
     private List<Finding> check(Move move, ClusterState state, boolean mayMove) {

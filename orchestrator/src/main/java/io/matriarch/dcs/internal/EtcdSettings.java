@@ -4,7 +4,10 @@ import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.lease.internal.EtcdConnection;
+import io.matriarch.lease.internal.admin.ClusterLogin;
+import io.matriarch.lease.internal.admin.LoginFiles;
 import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
@@ -22,6 +25,7 @@ public record EtcdSettings(Supplier<EtcdChoice> server, SecretStore secrets) {
     private static final String IN_USE = "etcd/in-use";
     private static final String ACCEPTED = "etcd/accepted";
     private static final String SOURCE = "etcd/endpoint-source";
+    private static final String LOGIN = "etcd/login";
 
     /** Endpoints that have none in common with those in use count only once {@code apply} has checked them: they may be a copy's. */
     public EtcdConnection declared(ClusterName cluster, ClusterSettings settings) {
@@ -67,7 +71,38 @@ public record EtcdSettings(Supplier<EtcdChoice> server, SecretStore secrets) {
                 ? new EtcdChoice(List.of(), EtcdSecrets.access(settings, secret))
                 : new EtcdChoice(
                         source(cluster).next(own.configured(), group).endpoints(), own.access(), own.prepared());
-        return new EtcdConnection(choice.endpoints(group), choice.access(group));
+        var urls = choice.endpoints(group);
+        return ClusterLogin.of(cluster, settings)
+                .map(login -> login(login, urls))
+                .orElseGet(() -> new EtcdConnection(urls, choice.access(group)));
+    }
+
+    /** A missing login is an error, because hosts that have once received the shared certificate keep its access. */
+    private EtcdConnection login(ClusterLogin login, List<String> urls) {
+        var files = server.get().prepared().map(shared -> new LoginFiles(shared).of(login));
+        var access = files.flatMap(own -> own.find(urls))
+                .or(() -> read(login.cluster(), LOGIN, EtcdAccess.class))
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "pg_etcd_login is true, but this orchestrator lacks the certificate %s; run matriarch prepare INVENTORY on it, or remove the key if prepare has not set this etcd up"
+                                .formatted(files.map(
+                                                own -> own.file(urls.getFirst()).toString())
+                                        .orElseGet(login::user))));
+        return new EtcdConnection(
+                urls.stream().map(url -> url.replaceFirst("^http:", "https:")).toList(), access);
+    }
+
+    /** Keeps the login of a cluster with {@code pg_etcd_login} in the journal's database, for orchestrators that lack its file. */
+    public void shareLogin(ClusterName cluster, ClusterSettings settings) {
+        var login = new Secret(ProtocolJson.write(unchecked(cluster, settings).access()));
+        if (!secrets.get(cluster, LOGIN).equals(Optional.of(login))) {
+            secrets.put(cluster, LOGIN, login);
+        }
+    }
+
+    /** What the orchestrator itself connects with. As root, it needs only one client for all clusters of an etcd. */
+    public EtcdConnection asOrchestrator(EtcdConnection ofAgents) {
+        return new EtcdConnection(
+                ofAgents.endpoints(), server.get().asOrchestrator(ofAgents.endpoints(), ofAgents.access()));
     }
 
     /** Records the two lists of endpoints, to tell later which has changed. {@code settings} must be the latest in the journal. */
@@ -100,6 +135,7 @@ public record EtcdSettings(Supplier<EtcdChoice> server, SecretStore secrets) {
         secrets.delete(cluster, IN_USE);
         secrets.delete(cluster, SOURCE);
         secrets.delete(cluster, ACCEPTED);
+        secrets.delete(cluster, LOGIN);
     }
 
     private <T> Optional<T> read(ClusterName cluster, String name, Class<T> type) {

@@ -75,7 +75,7 @@ public record EtcdCertificateSurvey(Installation installation, HostKeyTrust trus
         return Optional.empty();
     }
 
-    private static Optional<EtcdAccess> client(HostSpec host, EtcdClientFiles files) {
+    static Optional<EtcdAccess> client(HostSpec host, EtcdClientFiles files) {
         try {
             return files.find(List.of(EtcdPlanner.clientUrl(host)));
         } catch (UncheckedIOException damaged) {

@@ -8,6 +8,7 @@ import io.matriarch.host.internal.survey.HostSteps;
 import io.matriarch.host.internal.survey.Step;
 import io.matriarch.host.internal.survey.SubjectNames;
 import io.matriarch.lease.EtcdClientFiles;
+import io.matriarch.lease.internal.admin.LoginFiles;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.internal.host.HostNames;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Plans the certificates of an etcd that {@code prepare} sets up. Its CA is kept on the members, readable by root, so it lasts as long as
@@ -70,6 +72,7 @@ public record EtcdCertificates(Instant now, SecureRandom random) {
      * @param authority the CA's key and certificate
      * @param trusted the CA certificate that etcd reads
      * @param client what the orchestrator has for this member
+     * @param loginFiles the certificates in the files of {@link EtcdLogins} that exist, by file name
      */
     public record Member(
             HostSpec host,
@@ -78,7 +81,8 @@ public record EtcdCertificates(Instant now, SecureRandom random) {
             Optional<Secret> authority,
             Optional<String> trusted,
             Optional<String> certificate,
-            Optional<EtcdAccess> client) {
+            Optional<EtcdAccess> client,
+            Map<String, String> loginFiles) {
 
         /** @param output of {@code etcd-certificates.sh} */
         static Member of(HostSpec host, String output, boolean isNew, Optional<EtcdAccess> client) {
@@ -90,7 +94,11 @@ public record EtcdCertificates(Instant now, SecureRandom random) {
                     file(facts, "ca.pem").map(Secret::new),
                     file(facts, "ca.crt"),
                     file(facts, "member.pem"),
-                    client);
+                    client,
+                    EtcdLogins.MEMBER_FILES.stream()
+                            .filter(name -> facts.has("etcd", name))
+                            .collect(Collectors.toMap(
+                                    name -> name, name -> file(facts, name).orElse(""))));
         }
 
         private static Optional<String> file(HostFacts facts, String name) {
@@ -100,12 +108,16 @@ public record EtcdCertificates(Instant now, SecureRandom random) {
     }
 
     /** @param clients the content of the orchestrator's files, by the members' client URLs */
-    public record Changes(List<HostSteps> hosts, Map<String, Secret> clients, List<Finding> findings) {
+    public record Changes(
+            List<HostSteps> hosts,
+            Map<String, Secret> clients,
+            List<Finding> findings,
+            Optional<CertificateAuthority> authority) {
 
-        public static final Changes NONE = new Changes(List.of(), Map.of(), List.of());
+        public static final Changes NONE = new Changes(List.of(), Map.of(), List.of(), Optional.empty());
 
         private static Changes of(Finding finding) {
-            return new Changes(List.of(), Map.of(), List.of(finding));
+            return new Changes(List.of(), Map.of(), List.of(finding), Optional.empty());
         }
     }
 
@@ -152,7 +164,7 @@ public record EtcdCertificates(Instant now, SecureRandom random) {
 
     private Changes plan(List<Member> members, CertificateAuthority found) {
         var authority = found.withValidity(VALIDITY);
-        var issued = authority.issue(new Subject("matriarch", List.of()), now);
+        var issued = authority.issue(new Subject(LoginFiles.SHARED_USER, List.of()), now);
         var client = EtcdClientFiles.text(
                 authority.trustedPem(), new EtcdAccess.Identity(issued.certificatePem(), issued.keyPem()));
         var clients = new TreeMap<String, Secret>();
@@ -164,7 +176,7 @@ public record EtcdCertificates(Instant now, SecureRandom random) {
             }
             hosts.add(new HostSteps(member.host(), steps(member, authority)));
         }
-        return new Changes(hosts, clients, List.of());
+        return new Changes(hosts, clients, List.of(), Optional.of(authority));
     }
 
     private List<Step> steps(Member member, CertificateAuthority authority) {
@@ -202,7 +214,7 @@ public record EtcdCertificates(Instant now, SecureRandom random) {
         }
     }
 
-    private boolean isCurrent(Optional<String> certificate, CertificateAuthority authority) {
+    boolean isCurrent(Optional<String> certificate, CertificateAuthority authority) {
         try {
             return certificate
                     .filter(authority::hasIssued)
@@ -213,7 +225,7 @@ public record EtcdCertificates(Instant now, SecureRandom random) {
         }
     }
 
-    private static Secret joined(Secret key, String certificate) {
+    static Secret joined(Secret key, String certificate) {
         return new Secret(key.value() + certificate);
     }
 }

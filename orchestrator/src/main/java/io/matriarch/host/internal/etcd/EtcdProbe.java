@@ -1,21 +1,48 @@
 package io.matriarch.host.internal.etcd;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.host.internal.etcd.EtcdStatus.Cluster;
 import io.matriarch.host.internal.survey.HttpCall;
 import io.matriarch.host.internal.survey.SubjectNames;
+import io.matriarch.lease.internal.admin.EtcdAdmin;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.internal.host.EtcdUrls;
+import io.matriarch.runtime.Ticker;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
+import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
-/** Asks a member of etcd for its status over HTTP, since the quota is published only in {@code /metrics}. It only reads. */
-record EtcdProbe(EtcdAccess access) {
+/** Asks a member of etcd for its status over HTTP, since the quota is published only in {@code /metrics}. The rest goes over gRPC. */
+record EtcdProbe(EtcdAccess access, Duration timeout) {
+
+    /** The timeout leaves a command that has just started the time to load the client. */
+    EtcdProbe(EtcdAccess access) {
+        this(access, Duration.ofSeconds(10));
+    }
+
+    /** A request to one member. */
+    interface Request<T> {
+        T to(EtcdAdmin member) throws IOException;
+    }
+
+    EtcdAdmin admin(String url) {
+        return new EtcdAdmin(url, access, timeout, Ticker.system());
+    }
+
+    /** Asks one member after the other until one accepts the request. */
+    <T> T ask(List<String> urls, Request<T> request) throws IOException {
+        var failures = new LinkedHashSet<String>();
+        for (var url : urls) {
+            try (var member = admin(url)) {
+                return request.to(member);
+            } catch (IOException failed) {
+                failures.add(String.valueOf(failed.getMessage()));
+            }
+        }
+        throw new IOException(urls.isEmpty() ? "no member of the group answers" : String.join("; ", failures));
+    }
 
     HttpCall member(String url) throws IOException {
         return new HttpCall(
@@ -67,7 +94,7 @@ record EtcdProbe(EtcdAccess access) {
                     metric(text, "etcd_server_quota_backend_bytes"),
                     metric(text, "etcd_debugging_mvcc_current_revision"),
                     metric(text, "etcd_debugging_mvcc_compact_revision"),
-                    hasLeader ? cluster(member, namespaces) : new Cluster.Unknown("no leader"));
+                    hasLeader ? cluster(url, namespaces) : new Cluster.Unknown("no leader"));
         } catch (IOException failed) {
             return new EtcdStatus.Unreachable(url, String.valueOf(failed.getMessage()));
         }
@@ -82,67 +109,24 @@ record EtcdProbe(EtcdAccess access) {
                 .orElse(0L);
     }
 
-    private Cluster cluster(HttpCall anonymous, List<String> namespaces) {
-        try {
-            var member = anonymous;
-            if (access.login().isPresent()) {
-                var login = access.login().get();
-                var answer = anonymous.post(
-                        "/v3/auth/authenticate",
-                        Map.of(
-                                "name",
-                                login.user(),
-                                "password",
-                                login.password().value()));
-                var token = answer.body().startsWith("{")
-                        ? answer.json().path("token").asText()
-                        : "";
-                if (!token.isEmpty()) {
-                    member = new HttpCall(anonymous.baseUrl(), Optional.of(token), anonymous.tls());
-                } else if (answer.body().contains("authentication failed")) {
-                    return new Cluster.LoginRefused(error(answer));
+    private Cluster cluster(String url, List<String> namespaces) {
+        try (var member = admin(url)) {
+            var members = member.members();
+            var alarms = member.alarms();
+            var readError = Optional.<String>empty();
+            for (var namespace : namespaces) {
+                try {
+                    member.value(namespace);
+                } catch (IOException refused) {
+                    readError = Optional.of(namespace + ": " + refused.getMessage());
                 }
             }
-            return known(member, namespaces);
+            return new Cluster.Known(members.clusterId(), members.all().size(), alarms, readError);
         } catch (IOException failed) {
-            return new Cluster.Unknown(String.valueOf(failed.getMessage()));
+            var why = String.valueOf(failed.getMessage());
+            return why.contains("authentication failed") || why.contains("user name is empty")
+                    ? new Cluster.LoginRefused(why)
+                    : new Cluster.Unknown(why);
         }
-    }
-
-    private static Cluster known(HttpCall member, List<String> namespaces) throws IOException {
-        var list = member.post("/v3/cluster/member/list", Map.of());
-        var alarms = member.post("/v3/maintenance/alarm", Map.of("action", "GET"));
-        for (var answer : List.of(list, alarms)) {
-            if (answer.status() != 200) {
-                return answer.body().contains("user name is empty")
-                        ? new Cluster.LoginRefused(error(answer))
-                        : new Cluster.Unknown(error(answer));
-            }
-        }
-        var readError = Optional.<String>empty();
-        for (var namespace : namespaces) {
-            var key = Base64.getEncoder().encodeToString(namespace.getBytes(StandardCharsets.UTF_8));
-            var read = member.post("/v3/kv/range", Map.of("key", key, "count_only", true));
-            if (read.status() != 200) {
-                readError = Optional.of(namespace + ": " + error(read));
-            }
-        }
-        return new Cluster.Known(
-                list.json().path("header").path("cluster_id").asText(),
-                list.json().path("members").size(),
-                alarms.json().path("alarms").findValues("alarm").stream()
-                        .map(JsonNode::asText)
-                        .distinct()
-                        .toList(),
-                readError);
-    }
-
-    static String error(HttpCall.Response answer) throws IOException {
-        return answer.body().startsWith("{")
-                ? answer.json().path("message").asText()
-                : "HTTP status %d: %s"
-                        .formatted(
-                                answer.status(),
-                                answer.body().lines().findFirst().orElse(""));
     }
 }

@@ -9,6 +9,8 @@ import io.matriarch.host.internal.survey.Program;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.host.internal.survey.Topology;
 import io.matriarch.lease.EtcdChoice;
+import io.matriarch.lease.internal.EtcdConnection;
+import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.tls.Pem;
@@ -41,10 +43,7 @@ public record EtcdSurvey(Installation installation, Topology topology) {
                 .toList();
         try {
             var configured = EtcdTls.configured(installation.config().etcd());
-            var access = configured.encrypts()
-                    ? configured
-                    : new EtcdChoice(List.of(), configured, Optional.of(installation.etcdClientFiles()))
-                            .access(declared);
+            var access = configured.encrypts() ? configured : prepared(configured, declared);
             var urls = new EtcdChoice(List.of())
                     .endpoints(declared).stream()
                             .map(url -> access.encrypts() ? url.replaceFirst("^http:", "https:") : url)
@@ -56,6 +55,11 @@ public record EtcdSurvey(Installation installation, Topology topology) {
             var urls = new EtcdChoice(List.of()).endpoints(declared);
             return new Group(urls, Optional.empty(), Parallel.map(urls, url -> new EtcdStatus.Unreachable(url, why)));
         }
+    }
+
+    private EtcdAccess prepared(EtcdAccess configured, List<String> declared) {
+        var choice = new EtcdChoice(List.of(), configured, Optional.of(installation.etcdClientFiles()));
+        return choice.asOrchestrator(choice.endpoints(declared), choice.access(declared));
     }
 
     public List<EtcdStatus> statuses() {
@@ -89,6 +93,7 @@ public record EtcdSurvey(Installation installation, Topology topology) {
                     .flatMap(host -> host.facts().answer("etcd", "retention").stream())
                     .toList();
             findings.addAll(new EtcdChecks(group.statuses(), retentions, quota).all());
+            group.probe().flatMap(probe -> logins(group, probe)).ifPresent(findings::add);
             group.statuses().stream()
                     .filter(EtcdStatus.Answering.class::isInstance)
                     .flatMap(member -> group.probe().flatMap(probe -> probe.version(member.url())).stream())
@@ -105,6 +110,20 @@ public record EtcdSurvey(Installation installation, Topology topology) {
                             findings.addAll(new CertificateChecks(now).all(certificates(probe, group.statuses()))));
         }
         return findings;
+    }
+
+    private Optional<Finding> logins(Group group, EtcdProbe probe) {
+        var isOnlyEtcd = !installation.config().etcd().endpoints().isEmpty();
+        var logins = EtcdLogins.declared(topology.instances()
+                .filter(one ->
+                        isOnlyEtcd || EtcdConnection.overlap(one.settings().etcdEndpoints(), group.urls())));
+        var urls = group.statuses().stream()
+                .filter(status -> status instanceof EtcdStatus.Answering member && member.hasLeader())
+                .map(EtcdStatus::url)
+                .toList();
+        return logins.isEmpty() || urls.isEmpty()
+                ? Optional.empty()
+                : Optional.of(EtcdUsers.check(probe, urls, logins));
     }
 
     private static List<Named> certificates(EtcdProbe probe, List<EtcdStatus> statuses) {

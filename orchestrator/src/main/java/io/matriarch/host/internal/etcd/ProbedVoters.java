@@ -9,10 +9,10 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.runtime.Sleeper;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 public record ProbedVoters(Function<ClusterState, EtcdConnection> connections, InstantSource clock, Sleeper sleeper)
         implements EtcdVoters {
 
+    private static final Duration LIST_TIMEOUT = Duration.ofSeconds(3);
     private static final Pattern ID = Pattern.compile("(?m)^etcd_server_id\\{server_id=\"([0-9a-f]{1,16})\"");
 
     /** @param metrics empty if it does not answer */
@@ -60,18 +61,13 @@ public record ProbedVoters(Function<ClusterState, EtcdConnection> connections, I
                 .flatMap(one -> ID.matcher(one.metrics()).results())
                 .findFirst()
                 .orElseThrow(() -> new IOException(to + " does not answer"));
-        var answer = new EtcdProbe(etcd.access())
-                .member(leader.url())
-                .post(
-                        "/v3/maintenance/transfer-leadership",
-                        Map.of("targetID", Long.toUnsignedString(Long.parseUnsignedLong(id.group(1), 16))));
-        if (answer.status() != 200) {
-            throw new IOException(EtcdProbe.error(answer));
+        try (var admin = new EtcdProbe(etcd.access()).admin(leader.url())) {
+            admin.moveLeader(Long.toUnsignedString(Long.parseUnsignedLong(id.group(1), 16)));
         }
     }
 
     private List<Probed> probe(EtcdConnection etcd) {
-        var probe = new EtcdProbe(etcd.access());
+        var probe = new EtcdProbe(etcd.access(), LIST_TIMEOUT);
         return Parallel.map(urls(etcd, probe), url -> {
             var host = EtcdSurvey.host(url);
             try {
@@ -94,7 +90,7 @@ public record ProbedVoters(Function<ClusterState, EtcdConnection> connections, I
                                     .or(member::clientUrl)
                                     .orElse(member.peerUrl()))
                             .toList();
-        } catch (IOException needsLoginOrIsDown) {
+        } catch (IOException refusedOrDown) {
             return etcd.endpoints();
         }
     }

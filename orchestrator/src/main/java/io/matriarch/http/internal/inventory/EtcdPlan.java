@@ -12,6 +12,7 @@ import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.inventory.InventoryError;
 import io.matriarch.lease.internal.EtcdConnection;
+import io.matriarch.lease.internal.admin.ClusterLogin;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
@@ -59,6 +60,18 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
 
     /** Sends the cluster's {@code apply}. For a move the answer waits until the old etcd is no longer needed. */
     CompletionStage<CommandAnswer> apply(ClusterSpec spec, ClusterGateway gateway, Attribution by, Journal blocking) {
+        if (etcd.isEmpty() || ClusterLogin.of(spec.name(), spec.settings()).isEmpty()) {
+            return send(spec, gateway, by, blocking);
+        }
+        return blocking.async(() -> {
+                    etcd.orElseThrow().settings().shareLogin(spec.name(), spec.settings());
+                    return spec;
+                })
+                .thenCompose(_ -> send(spec, gateway, by, blocking));
+    }
+
+    private CompletionStage<CommandAnswer> send(
+            ClusterSpec spec, ClusterGateway gateway, Attribution by, Journal blocking) {
         var cluster = spec.name();
         var move = moves().filter(one -> one.cluster().equals(cluster)).findFirst();
         var cancel =

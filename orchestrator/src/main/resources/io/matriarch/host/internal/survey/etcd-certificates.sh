@@ -10,6 +10,8 @@ if [ -d "$3/member" ]; then say data; fi
 for file in ca.pem ca.crt; do
     if [ -e "$2/$file" ]; then say "$file" "$(base64 -w 0 "$2/$file")"; fi
 done
-if [ -e "$2/member.pem" ]; then
-    say member.pem "$(sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$2/member.pem" | base64 -w 0)"
-fi
+for file in member.pem root.pem patronictl.pem patronictl.yml; do
+    if [ -e "$2/$file" ]; then
+        say "$file" "$({ echo; sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$2/$file"; } | base64 -w 0)"
+    fi
+done

@@ -13,6 +13,7 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.runtime.SecureChance;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -98,6 +99,7 @@ final class EtcdCertificatesTest {
                 Optional.of(authority),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.dcs.internal.EtcdSettings;
 import io.matriarch.host.Finding;
 import io.matriarch.host.Hosts;
 import io.matriarch.host.InventorySource;
-import io.matriarch.host.internal.etcd.EtcdCertificates.Changes;
 import io.matriarch.host.internal.etcd.EtcdCertificates.Member;
 import io.matriarch.host.internal.survey.Account;
 import io.matriarch.host.internal.survey.HostSpec;
@@ -16,14 +16,23 @@ import io.matriarch.host.internal.survey.Installation;
 import io.matriarch.host.internal.survey.Resources;
 import io.matriarch.host.internal.survey.Step;
 import io.matriarch.host.internal.survey.Topology;
+import io.matriarch.lease.EtcdAddressKey;
+import io.matriarch.lease.EtcdAdmission;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.lease.EtcdClientFiles;
+import io.matriarch.lease.EtcdLeaderLease;
 import io.matriarch.lease.EtcdLock;
+import io.matriarch.lease.internal.admin.ClusterLogin;
+import io.matriarch.lease.internal.admin.LoginFiles;
 import io.matriarch.protocol.agent.EtcdAccess;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.runtime.FreePort;
 import io.matriarch.runtime.SecureChance;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
+import io.matriarch.testing.MemorySecrets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -63,6 +72,7 @@ final class PreparedEtcdIT {
     private final EtcdClientFiles files;
     private final EtcdChoice server;
     private final Instant now = Clock.systemUTC().instant();
+    private Topology topology = Topology.of(inventory, Map.of());
     private @Nullable Process etcd;
 
     PreparedEtcdIT(@TempDir Path root) {
@@ -171,11 +181,199 @@ final class PreparedEtcdIT {
         }
     }
 
+    @Test
+    void aClusterWithALoginNeitherReadsNorChangesTheKeysOfAnother() throws Exception {
+        declareLogins("pg-a", "pg-ab", "root");
+        createUsers(bootstrap(now));
+        var lease = as("pg-ab", "lease grant 600").split(" ", -1)[1];
+        assertThat(as("pg-ab", "put /pg/pg-ab/leader pg-ab-1 --lease " + lease)).isEqualTo("OK");
+
+        assertThat(as("pg-a", "put /pg/pg-a/leader pg-a-1")).isEqualTo("OK");
+        for (var request : List.of(
+                "get /pg/pg-ab/leader",
+                "get --prefix /pg/pg-a",
+                "get --from-key /pg/pg-a/",
+                "put /pg/pg-ab/leader pg-a-1",
+                "del /pg/pg-ab/leader",
+                "del --prefix /pg/",
+                "lease revoke " + lease,
+                "put /pg/.address/pg-ab/leader pg-a-1",
+                "put /pg/.orchestrators/lease pg-a-1",
+                "auth disable",
+                "member remove 1")) {
+            assertThat(as("pg-a", request)).as(request).contains("permission denied");
+        }
+        assertThat(as("pg-a", "watch --rev 1 /pg/pg-ab/leader"))
+                .contains("canceled")
+                .doesNotContain("pg-ab-1");
+        assertThat(as("pg-ab", "get /pg/pg-a/leader")).contains("permission denied");
+        assertThat(as("root", "get /pg/pg-a/leader")).contains("permission denied");
+        assertThat(as("pg-ab", "get --prefix /pg/pg-ab/")).endsWith("pg-ab-1");
+
+        var own = login("pg-a").find(declared).orElseThrow();
+        var withoutPassword = new EtcdAccess(
+                own.authorities(), own.identity(), Optional.of(new EtcdAccess.Login("root", new Secret(""))));
+        assertThatIOException()
+                .isThrownBy(() -> new EtcdProbe(withoutPassword).ask(declared, admin -> admin.keys("/")))
+                .withMessageContaining("authentication failed");
+        assertThat(etcdctl(local(EtcdCertificates.MEMBER_FILE), "get /pg/pg-a/leader"))
+                .contains("permission denied");
+        assertThat(etcdctl(files.file(declared.getFirst()), "auth disable")).contains("permission denied");
+    }
+
+    @Test
+    void agentsAndPatronictlWorkWithAuthentication() throws Exception {
+        declareLogins("pg-a");
+        var planned = bootstrap(now);
+        try (var withoutLogin = new EtcdLock(declared, new EtcdAdmission(server.access(declared)), Ticker.system())) {
+            assertThat(acquire(withoutLogin)).isInstanceOf(EtcdLock.Outcome.Held.class);
+            createUsers(planned);
+            assertThat(acquire(withoutLogin)).isInstanceOf(EtcdLock.Outcome.Held.class);
+        }
+        as("pg-a", "put /pg/pg-a/config {\"ttl\":17}");
+
+        var admission = new EtcdAdmission(login("pg-a").find(declared).orElseThrow());
+        var self = InstanceId.parse("pg-a-1");
+        try (var lease = new EtcdLeaderLease(declared, admission, "/pg/", self, Ticker.system());
+                var address = new EtcdAddressKey(declared, admission, "/pg/", self, Ticker.system())) {
+            assertThat(address.look(TIMEOUT)).isPresent();
+            lease.compact(lease.space(TIMEOUT).orElseThrow().revision(), TIMEOUT);
+        }
+        assertThat(as("pg-a", "get --rev 1 /pg/pg-a/config")).contains("has been compacted");
+
+        var config = local(EtcdCertificates.DIRECTORY + "/patronictl.yml");
+        Files.delete(config);
+        var again = prepare(now);
+        assertThat(steps(again)).containsExactly("write /etc/matriarch-etcd/patronictl.yml");
+        assertThat(again.clients()).isEmpty();
+        assertThat(again.userSteps()).isEmpty();
+
+        // patronictl logs in like this; GettingStartedSystemIT runs the program.
+        var pem = Files.readString(config.resolveSibling("patronictl.pem"));
+        var identity = new EtcdAccess.Identity(pem.substring(pem.indexOf("-----BEGIN CERTIFICATE")), new Secret(pem));
+        var gateway = new EtcdProbe(
+                        new EtcdAccess(server.access(declared).authorities(), Optional.of(identity), Optional.empty()))
+                .member(server.endpoints(declared).getFirst());
+        var password = Files.readAllLines(config).getLast().split("\"", -1)[1];
+        var token = gateway.post("/v3/auth/authenticate", Map.of("name", "patronictl", "password", password))
+                .json()
+                .path("token")
+                .asText();
+        var patronictl = new HttpCall(gateway.baseUrl(), Optional.of(token), gateway.tls());
+        var key = Map.of("key", "/pg/pg-a/config".getBytes(StandardCharsets.UTF_8));
+        assertThat(patronictl.post("/v3/kv/range", key).body()).contains("kvs");
+        assertThat(patronictl.post("/v3/kv/put", key).body()).contains("permission denied");
+        assertThat(gateway.post("/v3/kv/range", key).body()).contains("user name is empty");
+    }
+
+    @Test
+    void prepareRestoresTheUsersOfARebuiltEtcdButNotADeletedSharedOne() throws Exception {
+        declareLogins("pg-a");
+        createUsers(bootstrap(now));
+        stopEtcd();
+        Files.move(local(EtcdPlanner.DATA_DIRECTORY), root.resolve("lost"));
+        declareLogins("pg-b");
+        var planned = bootstrap(now);
+        assertThat(as("pg-a", "put /pg/pg-a/epoch 1")).isEqualTo("OK");
+        assertThat(certificateProblems(now)).singleElement().asString().contains("authentication is off");
+
+        // This is what an interrupted run leaves.
+        var admin = local(EtcdCertificates.DIRECTORY + "/root.pem");
+        assertThat(etcdctl(admin, "user add matriarch --no-password")).contains("created");
+        createUsers(planned);
+        assertThat(as("pg-a", "put /pg/pg-a/epoch 2")).isEqualTo("OK");
+        assertThat(as("pg-a", "get /pg/pg-b/epoch")).contains("permission denied");
+        assertThat(etcdctl(files.file(declared.getFirst()), "put /pg/pg-c/epoch 1"))
+                .isEqualTo("OK");
+
+        etcdctl(admin, "user delete matriarch");
+        createUsers(planned);
+        assertThat(etcdctl(files.file(declared.getFirst()), "get /pg/pg-a/epoch"))
+                .contains("permission denied");
+        assertThat(certificateProblems(now)).isEmpty();
+        try (var splitBrainLease = new EtcdLock(declared, server.admission(declared), Ticker.system())) {
+            assertThat(acquire(splitBrainLease)).isInstanceOf(EtcdLock.Outcome.Held.class);
+        }
+        declare(false, "pg-b");
+        assertThat(prepare(now).userSteps()).singleElement().asString().startsWith("create the user matriarch,");
+    }
+
+    @Test
+    void everyOrchestratorSendsAClusterItsLoginOrNothing() throws Exception {
+        declareLogins("pg-a");
+        var cluster = new ClusterName("pg-a");
+        var settings = topology.instances().findFirst().orElseThrow().settings();
+        assertThat(logins(now).plan(List.of(), topology).findings())
+                .singleElement()
+                .asString()
+                .contains("needs an etcd that prepare has set up");
+        bootstrap(now);
+        var journal = new MemorySecrets();
+        var first = new EtcdSettings(() -> server, journal);
+        var other = orchestrator(EtcdClientFiles.in(root.resolve("second")));
+        var second = new EtcdSettings(() -> other, journal);
+        var ofAgents = first.declared(cluster, settings);
+        assertThat(login("pg-a").find(declared)).contains(ofAgents.access());
+        assertThat(new LoginFiles(files).root().find(declared))
+                .contains(first.asOrchestrator(ofAgents).access());
+
+        other.recover(declared, ofAgents.endpoints(), ofAgents.access());
+        assertThat(root.resolve("second")).doesNotExist();
+        other.recover(declared, ofAgents.endpoints(), server.access(declared));
+        assertThatThrownBy(() -> second.declared(cluster, settings)).hasMessageContaining("run matriarch prepare");
+
+        first.shareLogin(cluster, settings);
+        assertThat(second.asOrchestrator(second.declared(cluster, settings))).isEqualTo(ofAgents);
+    }
+
+    private void declareLogins(String... clusters) {
+        declare(true, clusters);
+    }
+
+    private void declare(boolean login, String... clusters) {
+        var text = new StringBuilder(inventory.text());
+        for (var i = 0; i < clusters.length; i++) {
+            text.append(
+                    "    %1$s: { hosts: { 127.0.0.%2$d: { pg_seq: 1, pg_role: primary } }, vars: { pg_cluster: %1$s, pg_etcd_login: %3$s } }\n"
+                            .formatted(clusters[i], i + 2, login));
+        }
+        topology = Topology.of(Hosts.inventory(text.toString()), Map.of());
+    }
+
+    private EtcdLogins logins(Instant at) {
+        return new EtcdLogins(new EtcdCertificates(at, SecureChance.system()), new LoginFiles(files));
+    }
+
+    private static void createUsers(EtcdCredentials planned) throws InterruptedException {
+        assertThat(planned.createUsers(_ -> {}, _ -> {})).isEmpty();
+    }
+
+    private EtcdClientFiles login(String cluster) {
+        return new LoginFiles(files).of(new ClusterLogin(new ClusterName(cluster), "/pg/"));
+    }
+
+    private String as(String cluster, String request) throws Exception {
+        return etcdctl(login(cluster).file(declared.getFirst()), request);
+    }
+
+    private String etcdctl(Path certificate, String request) throws Exception {
+        var arguments = Stream.of(
+                server.endpoints(declared).getFirst(),
+                local(EtcdCertificates.TRUST_FILE).toString(),
+                certificate.toString(),
+                request);
+        return sh(
+                        "timeout 30 etcdctl --endpoints \"$1\" --cacert \"$2\" --cert \"$3\" --key \"$3\" $4 || true",
+                        "",
+                        arguments)
+                .strip();
+    }
+
     private static EtcdChoice orchestrator(EtcdClientFiles files) {
         return new EtcdChoice(List.of(), EtcdAccess.OPEN, Optional.of(files));
     }
 
-    private void bootstrap(Instant at) throws Exception {
+    private EtcdCredentials bootstrap(Instant at) throws Exception {
         var bare = Hosts.bare(host);
         var settings = new EtcdPlanner(List.of(host), List.of(bare), Set.of())
                 .plan(bare).steps().stream()
@@ -185,7 +383,7 @@ final class PreparedEtcdIT {
                         .orElseThrow();
         Account.current().replace(local(EtcdPlanner.CONFIG_FILE), settings);
         Files.createDirectories(local(EtcdPlanner.DATA_DIRECTORY).getParent());
-        prepare(at);
+        var changes = prepare(at);
         etcd = new ProcessBuilder(
                         "sh",
                         "-ac",
@@ -195,12 +393,13 @@ final class PreparedEtcdIT {
                 .redirectOutput(root.resolve("etcd.log").toFile())
                 .start();
         Eventually.within(TIMEOUT, () -> answers(server.access(declared)));
+        return changes;
     }
 
-    private Changes prepare(Instant at) throws Exception {
+    private EtcdCredentials prepare(Instant at) throws Exception {
         var paths = EtcdCertificates.PATHS.stream().map(path -> local(path).toString());
         var member = Member.of(host, sh(Resources.ETCD_CERTIFICATES, "", paths), false, files.find(declared));
-        var changes = new EtcdCertificates(at, SecureChance.system()).plan(List.of(member), 1);
+        var changes = logins(at).plan(List.of(member), topology);
         var group =
                 Files.readAttributes(root, PosixFileAttributes.class).group().getName();
         for (var step : changes.hosts().getFirst().steps()) {
@@ -209,13 +408,12 @@ final class PreparedEtcdIT {
             sh(Resources.WRITE_SECRET, secret.text().value(), here.arguments().stream());
         }
         for (var client : changes.clients().entrySet()) {
-            Account.current()
-                    .replace(files.file(client.getKey()), client.getValue().value());
+            Account.current().replace(client.getKey(), client.getValue().value());
         }
         return changes;
     }
 
-    private static List<String> steps(Changes changes) {
+    private static List<String> steps(EtcdCredentials changes) {
         return changes.hosts().getFirst().steps().stream()
                 .map(Step::description)
                 .toList();
@@ -226,7 +424,7 @@ final class PreparedEtcdIT {
                 root.resolve("matriarch.conf"), "matriarch.data-directory = \"%s\"".formatted(root.resolve("data")));
         var installation = Installation.load(Optional.of(config), Map.of(), new ArrayList<>())
                 .orElseThrow();
-        var findings = new EtcdSurvey(installation, Topology.of(inventory, Map.of())).findings(List.of(), at);
+        var findings = new EtcdSurvey(installation, topology).findings(List.of(), at);
         assertThat(findings).map(Finding::check).contains("certificates", "alarms");
         return Hosts.problems(findings).stream()
                 .filter(problem -> !problem.startsWith("WARNING members: etcd has 1 member"))

@@ -1,0 +1,184 @@
+package io.matriarch.host.internal.etcd;
+
+import io.matriarch.host.Finding;
+import io.matriarch.host.internal.etcd.EtcdCertificates.Member;
+import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostSpec;
+import io.matriarch.host.internal.survey.HostSteps;
+import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.Topology;
+import io.matriarch.lease.EtcdClientFiles;
+import io.matriarch.lease.internal.admin.ClusterLogin;
+import io.matriarch.lease.internal.admin.LoginFiles;
+import io.matriarch.protocol.agent.EtcdAccess;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.tls.CertificateAuthority;
+import io.matriarch.tls.Subject;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Adds what {@code pg_etcd_login} needs to the plan of {@link EtcdCertificates}, unless no cluster of that etcd has ever had a login (ADR 59). */
+public record EtcdLogins(EtcdCertificates certificates, LoginFiles files) {
+
+    private static final String ROOT_FILE = "root.pem";
+    private static final String PATRONICTL_FILE = "patronictl.pem";
+    private static final String PATRONICTL_CONFIG = "patronictl.yml";
+
+    /** These are in {@link EtcdCertificates#DIRECTORY} on each member, and only root reads them. */
+    static final List<String> MEMBER_FILES = List.of(ROOT_FILE, PATRONICTL_FILE, PATRONICTL_CONFIG);
+
+    /** Reads the orchestrator's files and etcd's users, and changes nothing. */
+    public EtcdCredentials plan(List<Member> surveyed, Topology topology) throws IOException {
+        var base = certificates.plan(surveyed, topology.etcdHosts().size());
+        var members = surveyed.stream().filter(Member::usesTls).toList();
+        var declared = declared(topology.instances());
+        var clients = new TreeMap<Path, Secret>();
+        base.clients().forEach((url, text) -> clients.put(files.shared().file(url), text));
+        if (base.authority().isEmpty()
+                || (declared.isEmpty()
+                        && members.stream()
+                                .allMatch(member -> member.loginFiles().isEmpty()))) {
+            var findings = base.findings().isEmpty() ? notIssued(declared, topology) : base.findings();
+            return new EtcdCredentials(base.hosts(), clients, Optional.empty(), List.of(), findings);
+        }
+        var authority = base.authority().get();
+        var root = identity(EtcdUsers.ROOT, authority);
+        clients.putAll(due(files.root(), members, authority, () -> root));
+        declared.forEach(login ->
+                clients.putAll(due(files.of(login), members, authority, () -> identity(login.user(), authority))));
+        var hosts = new ArrayList<HostSteps>();
+        for (var member : members) {
+            var first = base.hosts().stream()
+                    .filter(host -> host.host().equals(member.host()))
+                    .flatMap(host -> host.steps().stream());
+            hosts.add(new HostSteps(
+                    member.host(),
+                    Stream.concat(first, steps(member, authority).stream()).toList()));
+        }
+        var urls = members.stream()
+                .map(member -> EtcdPlanner.clientUrl(member.host()))
+                .toList();
+        var needsShared = topology.instances()
+                .anyMatch(one -> !one.settings().usesExternalEtcd()
+                        && ClusterLogin.of(one.id().cluster(), one.settings()).isEmpty());
+        var asRoot =
+                new EtcdProbe(new EtcdAccess(Optional.of(authority.trustedPem()), Optional.of(root), Optional.empty()));
+        var users = new EtcdUsers(asRoot, urls, declared, files.issuedFor(urls), needsShared, password(authority));
+        return new EtcdCredentials(hosts, clients, Optional.of(users), users.plan(), base.findings());
+    }
+
+    static List<ClusterLogin> declared(Stream<HostSpec.Instance> instances) {
+        return instances
+                .flatMap(one -> ClusterLogin.of(one.id().cluster(), one.settings()).stream())
+                .distinct()
+                .toList();
+    }
+
+    private List<Finding> notIssued(List<ClusterLogin> declared, Topology topology) {
+        var urls = topology.etcdHosts().stream().map(EtcdPlanner::clientUrl).toList();
+        return declared.stream()
+                .filter(login -> urls.stream().map(files.of(login)::file).noneMatch(Files::exists))
+                .map(
+                        login -> Findings.error(
+                                login.cluster().value(),
+                                "logins",
+                                "pg_etcd_login is true, but it needs an etcd that prepare has set up with TLS, SSH access to a host of the group etcd, and no certificates in matriarch.etcd",
+                                "remove pg_etcd_login; with your own etcd, pg_etcd_external gives a cluster its own credentials"))
+                .toList();
+    }
+
+    /** patronictl's password derives from the CA's key, so that every run and every member arrive at the same one. */
+    private static Secret password(CertificateAuthority authority) {
+        try {
+            var text = (EtcdUsers.PATRONICTL + authority.keyPem().value()).getBytes(StandardCharsets.UTF_8);
+            return new Secret(HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text)));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("every JDK has SHA-256", impossible);
+        }
+    }
+
+    private EtcdAccess.Identity identity(String user, CertificateAuthority authority) {
+        var issued = authority.issue(new Subject(user, List.of()), certificates.now());
+        return new EtcdAccess.Identity(issued.certificatePem(), issued.keyPem());
+    }
+
+    /** The new content of those of a user's files that are missing, damaged, or past half of their validity. */
+    private Map<Path, Secret> due(
+            EtcdClientFiles own,
+            List<Member> members,
+            CertificateAuthority authority,
+            Supplier<EtcdAccess.Identity> identity) {
+        var due = new TreeMap<Path, Secret>();
+        for (var member : members) {
+            var present = EtcdCertificateSurvey.client(member.host(), own)
+                    .flatMap(EtcdAccess::identity)
+                    .map(EtcdAccess.Identity::certificates);
+            if (!certificates.isCurrent(present, authority)) {
+                due.put(
+                        own.file(EtcdPlanner.clientUrl(member.host())),
+                        EtcdClientFiles.text(authority.trustedPem(), identity.get()));
+            }
+        }
+        return due;
+    }
+
+    private List<Step> steps(Member member, CertificateAuthority authority) {
+        // The JSON gateway, which patronictl uses, accepts only a certificate without a common name.
+        var patronictl = renewal(
+                member, PATRONICTL_FILE, new Subject("", List.of(), Optional.of(EtcdUsers.PATRONICTL)), authority);
+        var steps = new ArrayList<Step>();
+        if (patronictl.isPresent() || !member.loginFiles().containsKey(PATRONICTL_CONFIG)) {
+            steps.add(write(PATRONICTL_CONFIG, patronictlConfig(member.host(), password(authority))));
+        }
+        patronictl.ifPresent(steps::add);
+        renewal(member, ROOT_FILE, new Subject(EtcdUsers.ROOT, List.of()), authority)
+                .ifPresent(steps::add);
+        return steps;
+    }
+
+    private static Secret patronictlConfig(HostSpec member, Secret password) {
+        return new Secret("""
+                # Written by matriarch prepare. Add your own settings to a copy.
+                namespace: /pg/
+                etcd3:
+                  hosts: [ "%s" ]
+                  protocol: https
+                  cacert: %s
+                  cert: %s/%s
+                  username: %s
+                  password: "%s"
+                """.formatted(
+                        URI.create(EtcdPlanner.clientUrl(member)).getAuthority(),
+                        EtcdCertificates.TRUST_FILE,
+                        EtcdCertificates.DIRECTORY,
+                        PATRONICTL_FILE,
+                        EtcdUsers.PATRONICTL,
+                        password.value()));
+    }
+
+    private Optional<Step> renewal(Member member, String file, Subject subject, CertificateAuthority authority) {
+        if (certificates.isCurrent(Optional.ofNullable(member.loginFiles().get(file)), authority)) {
+            return Optional.empty();
+        }
+        var issued = authority.issue(subject, certificates.now());
+        return Optional.of(write(file, EtcdCertificates.joined(issued.keyPem(), issued.certificatePem())));
+    }
+
+    private static Step write(String file, Secret text) {
+        return new Step.WriteSecret(EtcdCertificates.DIRECTORY + "/" + file, "root", "600", text);
+    }
+}

@@ -1,0 +1,160 @@
+package io.matriarch.host.internal.etcd;
+
+import io.matriarch.host.Finding;
+import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.lease.internal.admin.ClusterLogin;
+import io.matriarch.lease.internal.admin.LoginFiles;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.runtime.Sleeper;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Creates the missing users of an etcd that {@code prepare} has set up, each with a role of its name, and turns authentication on. It deletes
+ * nothing. The members' common name must never be a user: the JSON gateway can pass its clients' requests on under that name.
+ *
+ * @param declared the logins of this inventory
+ * @param issued the logins that were issued earlier, which must not be locked out of a rebuilt etcd
+ * @param needsShared whether the inventory has a cluster without a login
+ */
+record EtcdUsers(
+        EtcdProbe root,
+        List<String> urls,
+        List<ClusterLogin> declared,
+        List<ClusterLogin> issued,
+        boolean needsShared,
+        Secret patronictlPassword) {
+
+    static final String ROOT = "root";
+    static final String PATRONICTL = "patronictl";
+
+    private static final String ENABLE =
+            "turn on authentication; from then on etcdctl needs %1$s/root.pem, and patronictl %1$s/patronictl.yml"
+                    .formatted(EtcdCertificates.DIRECTORY);
+
+    /** etcd refuses the requests that are under way when a user or role changes, so its clients get this long between two changes. */
+    private static final Duration BETWEEN_CHANGES = Duration.ofMillis(200);
+
+    private record User(String name, List<String> prefixes, String purpose) {
+        String description() {
+            return "create the user %s, %s".formatted(name, purpose);
+        }
+    }
+
+    private record Missing(String url, List<User> users, boolean authenticates) {}
+
+    /** An etcd that does not answer yet is planned as empty. {@link #apply} asks it again. */
+    List<String> plan() {
+        Missing missing;
+        try {
+            missing = missing();
+        } catch (IOException notRunning) {
+            missing = new Missing(urls.getFirst(), needed(false), false);
+        }
+        var steps =
+                new ArrayList<>(missing.users().stream().map(User::description).toList());
+        if (enables(missing)) {
+            steps.add(ENABLE);
+        }
+        return steps;
+    }
+
+    /** A user gets its role last, and authentication follows all users, so the next run completes an interrupted one. */
+    void apply(Consumer<String> progress, Sleeper sleeper) throws IOException, InterruptedException {
+        var missing = missing();
+        var pause = missing.authenticates() ? BETWEEN_CHANGES : Duration.ZERO;
+        try (var etcd = root.admin(missing.url())) {
+            for (var user : missing.users()) {
+                progress.accept(user.description());
+                var isPatronictl = user.name().equals(PATRONICTL);
+                etcd.addRole(user.name());
+                sleeper.sleep(pause);
+                for (var prefix : user.prefixes()) {
+                    etcd.permit(user.name(), prefix, !isPatronictl);
+                    sleeper.sleep(pause);
+                }
+                if (isPatronictl) {
+                    etcd.addUser(user.name(), patronictlPassword);
+                } else {
+                    etcd.addUser(user.name());
+                }
+                sleeper.sleep(pause);
+                etcd.grantOwnRole(user.name());
+                sleeper.sleep(pause);
+            }
+            if (enables(missing)) {
+                progress.accept(ENABLE);
+                etcd.enableAuthentication();
+            }
+        }
+    }
+
+    private boolean enables(Missing missing) {
+        return !missing.authenticates() && !declared.isEmpty();
+    }
+
+    private Missing missing() throws IOException {
+        return root.ask(urls, etcd -> {
+            var authenticates = etcd.authenticates();
+            var users = new ArrayList<User>();
+            for (var user : needed(authenticates)) {
+                if (!etcd.hasOwnRole(user.name())) {
+                    users.add(user);
+                }
+            }
+            return new Missing(etcd.url(), users, authenticates);
+        });
+    }
+
+    /** Once authentication is on, a user that the administrator has deleted returns only if this inventory needs it. */
+    private List<User> needed(boolean authenticates) {
+        if (!authenticates && declared.isEmpty()) {
+            return List.of();
+        }
+        var users = new ArrayList<User>();
+        users.add(new User(ROOT, List.of(), "for orchestrators and etcdctl"));
+        users.add(new User(PATRONICTL, List.of("/"), "which reads the keys of all clusters"));
+        if (needsShared || !authenticates) {
+            users.add(new User(
+                    LoginFiles.SHARED_USER, List.of(""), "for the shared certificate, which reaches all keys"));
+        }
+        Stream.concat(declared.stream(), issued.stream().filter(_ -> !authenticates))
+                .distinct()
+                .forEach(login -> users.add(new User(
+                        login.user(), login.prefixes(), "confined to " + String.join(" and ", login.prefixes()))));
+        return users;
+    }
+
+    /** For {@code doctor}. */
+    static Finding check(EtcdProbe probe, List<String> urls, List<ClusterLogin> logins) {
+        var remedy = "run matriarch prepare INVENTORY";
+        try {
+            return probe.ask(urls, etcd -> {
+                if (!etcd.authenticates()) {
+                    return Findings.error(
+                            "etcd", "logins", "authentication is off, so pg_etcd_login confines no cluster", remedy);
+                }
+                for (var login : logins) {
+                    if (!etcd.hasOwnRole(login.user())) {
+                        return Findings.error(
+                                "etcd",
+                                "logins",
+                                "%s has pg_etcd_login, but etcd lacks the user %s or its role"
+                                        .formatted(login.cluster(), login.user()),
+                                remedy);
+                    }
+                }
+                return Findings.ok(
+                        "etcd",
+                        "logins",
+                        "each cluster with pg_etcd_login has its user; docs/etcd.md says what is not confined");
+            });
+        } catch (IOException failed) {
+            return Findings.warning("etcd", "logins", "the users were not checked: " + failed.getMessage(), remedy);
+        }
+    }
+}
