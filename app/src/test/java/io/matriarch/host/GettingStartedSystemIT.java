@@ -198,9 +198,7 @@ final class GettingStartedSystemIT {
 
     @Test
     void patronictlListsTheMembers() {
-        hosts.run(
-                        2,
-                        "systemctl mask patroni; apt-get install -y --no-install-recommends patroni python3-etcd python3-idna")
+        hosts.run(2, "systemctl mask patroni; apt-get install -y --no-install-recommends patroni python3-etcd")
                 .orThrow();
 
         assertThat(hosts.run(2, "patronictl -c /etc/matriarch-etcd/patronictl.yml list pg-test")

@@ -33,16 +33,6 @@ public record HttpCall(String baseUrl, Optional<String> authorization, Optional<
         return response(open(path));
     }
 
-    public Response post(String path, Object json) throws IOException {
-        var connection = open(path);
-        connection.setDoOutput(true);
-        connection.setRequestProperty("Content-Type", "application/json");
-        try (var out = connection.getOutputStream()) {
-            out.write(WireJson.lenient().writeValueAsBytes(json));
-        }
-        return response(connection);
-    }
-
     /** Empty without TLS. */
     public Optional<X509Certificate> serverCertificate(String path) throws IOException {
         if (!(open(path) instanceof HttpsURLConnection connection)) {

@@ -248,22 +248,12 @@ final class PreparedEtcdIT {
         assertThat(again.clients()).isEmpty();
         assertThat(again.userSteps()).isEmpty();
 
-        // patronictl logs in like this; GettingStartedSystemIT runs the program.
-        var pem = Files.readString(config.resolveSibling("patronictl.pem"));
-        var identity = new EtcdAccess.Identity(pem.substring(pem.indexOf("-----BEGIN CERTIFICATE")), new Secret(pem));
-        var gateway = new EtcdProbe(
-                        new EtcdAccess(server.access(declared).authorities(), Optional.of(identity), Optional.empty()))
-                .member(server.endpoints(declared).getFirst());
-        var password = Files.readAllLines(config).getLast().split("\"", -1)[1];
-        var token = gateway.post("/v3/auth/authenticate", Map.of("name", "patronictl", "password", password))
-                .json()
-                .path("token")
-                .asText();
-        var patronictl = new HttpCall(gateway.baseUrl(), Optional.of(token), gateway.tls());
-        var key = Map.of("key", "/pg/pg-a/config".getBytes(StandardCharsets.UTF_8));
-        assertThat(patronictl.post("/v3/kv/range", key).body()).contains("kvs");
-        assertThat(patronictl.post("/v3/kv/put", key).body()).contains("permission denied");
-        assertThat(gateway.post("/v3/kv/range", key).body()).contains("user name is empty");
+        // GettingStartedSystemIT runs patronictl itself.
+        var patronictl = config.resolveSibling("patronictl.pem");
+        var user = " --user patronictl:" + Files.readAllLines(config).getLast().split("\"", -1)[1];
+        assertThat(etcdctl(patronictl, "get /pg/pg-a/config" + user)).contains("ttl");
+        assertThat(etcdctl(patronictl, "del /pg/pg-a/config" + user)).contains("permission denied");
+        assertThat(etcdctl(patronictl, "get /pg/pg-a/config")).contains("permission denied");
     }
 
     @Test
