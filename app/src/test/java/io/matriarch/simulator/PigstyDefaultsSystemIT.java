@@ -84,10 +84,13 @@ final class PigstyDefaultsSystemIT {
     private static void isNotNewAfterARemovalThatKeepsItsData(OperatedLab ops) throws Exception {
         ops.succeed("remove", ops.cluster, "--yes");
         var inventory = OperatedLab.FILES.inventory();
-        var other = Files.writeString(inventory.resolveSibling("other.yml"), Files.readString(inventory) + "        pg_provision: false\n");
+        var other = Files.writeString(
+                inventory.resolveSibling("other.yml"), Files.readString(inventory) + "        pg_provision: false\n");
 
-        assertThat(ops.matriarch("apply", other.toString())).satisfies(ran -> assertThat(ran.exitCode()).isZero())
-                .asString().contains("pg_provision is ignored");
+        assertThat(ops.matriarch("apply", other.toString()))
+                .satisfies(ran -> assertThat(ran.exitCode()).isZero())
+                .asString()
+                .contains("pg_provision is ignored");
         ops.awaitHealth();
     }
 

@@ -2,8 +2,10 @@ package io.matriarch.lease;
 
 import io.matriarch.lease.internal.admin.LoginFiles;
 import io.matriarch.protocol.agent.EtcdAccess;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * Which etcd keeps the leases of a cluster: the orchestrator's own setting wins over the inventory's group {@code etcd}, and
@@ -77,15 +79,18 @@ public record EtcdChoice(List<String> configured, EtcdAccess access, Optional<Et
     }
 
     /**
-     * The certificate of etcd's user root, if {@code prepare} has issued one from the CA that {@code ofAgents} trusts, and otherwise
-     * {@code ofAgents}. The result must not be sent to an agent.
-     *
-     * @throws java.io.UncheckedIOException if its file is unreadable
+     * The certificate of etcd's user root, if {@code prepare} has issued one from the CA that {@code ofAgents} trusts and its file is
+     * readable, and otherwise {@code ofAgents}. The result must not be sent to an agent.
      */
     public EtcdAccess asOrchestrator(List<String> urls, EtcdAccess ofAgents) {
-        return files().flatMap(files -> new LoginFiles(files).root().find(urls))
-                .filter(root -> root.authorities().equals(ofAgents.authorities()))
-                .orElse(ofAgents);
+        try {
+            return files().flatMap(files -> new LoginFiles(files).root().find(urls))
+                    .filter(root -> root.authorities().equals(ofAgents.authorities()))
+                    .orElse(ofAgents);
+        } catch (UncheckedIOException damaged) {
+            LoggerFactory.getLogger(EtcdChoice.class).warn("{}", damaged.getMessage());
+            return ofAgents;
+        }
     }
 
     /** Reads the orchestrator's certificates again for each new connection. */

@@ -50,6 +50,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -197,7 +198,11 @@ public final class Prepare {
         }
         findings.clear();
         findings.addAll(members.findings());
-        if (!apply(local) || !phases.stream().allMatch(this::applyOnHosts)) {
+        // To apply, the file of a login proves that its user exists.
+        var files = new LoginFiles(installation.etcdClientFiles());
+        Predicate<LocalStep> isLogin = step -> files.isOfALogin(step.file());
+        if (!apply(local.stream().filter(isLogin.negate()).toList())
+                || !phases.stream().allMatch(this::applyOnHosts)) {
             return result(Stage.INCOMPLETE, count);
         }
         // This run may have issued the certificate of etcd's user root, which a change of members needs.
@@ -212,7 +217,7 @@ public final class Prepare {
             awaitEtcd();
         }
         certificates.createUsers(step -> say("etcd", step), request.sleeper()).ifPresent(findings::add);
-        if (Finding.anyError(findings)) {
+        if (Finding.anyError(findings) || !apply(local.stream().filter(isLogin).toList())) {
             return result(Stage.INCOMPLETE, count);
         }
         request.progress().accept("checking the result");

@@ -1,6 +1,5 @@
 package io.matriarch.inventory;
 
-import io.matriarch.protocol.internal.defaults.DefaultParameters;
 import io.matriarch.inventory.PlanStep.AddInstance;
 import io.matriarch.inventory.PlanStep.ChangeInstance;
 import io.matriarch.inventory.PlanStep.ChangeSettings;
@@ -21,6 +20,7 @@ import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.defaults.DefaultParameters;
 import io.matriarch.protocol.internal.host.HostNames;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
@@ -336,7 +336,8 @@ public record ApplyPlan(List<PlanStep> steps) {
 
         void checkMode(DeclaredCluster declared, ClusterState state) {
             declared.variables().values().stream()
-                    .filter(_ -> !Declarations.isThere(state) && new DefaultParameters(declared.spec().settings()).apply())
+                    .filter(_ -> !Declarations.isThere(state)
+                            && new DefaultParameters(declared.spec().settings()).apply())
                     .flatMap(variables -> Stream.ofNullable(variables.get("pg_mode")))
                     .filter(mode -> !IgnoredKeys.isHarmless("pg_mode", mode))
                     .findFirst()

@@ -1,6 +1,5 @@
 package io.matriarch.cluster.sharding;
 
-import java.util.stream.Collectors;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
@@ -34,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The clusters as sharded entities. An entity once started is remembered for ever, so nobody is sent there by a name that no
@@ -162,13 +162,18 @@ public final class ShardedClusters implements ClusterGateway {
 
     @Override
     public CompletionStage<List<ClusterView>> all() {
-        return allWithRemoved().thenApply(views -> views.stream().filter(ShardedClusters::isOurs).collect(Collectors.toCollection(ArrayList::new)));
+        return allWithRemoved()
+                .thenApply(views -> views.stream()
+                        .filter(ShardedClusters::isOurs)
+                        .collect(Collectors.toCollection(ArrayList::new)));
     }
 
     @Override
     public CompletionStage<List<ClusterView>> allWithRemoved() {
         return known().thenCompose(names -> {
-            var views = names.stream().map(name -> requests.view(entity(name)).toCompletableFuture()).toList();
+            var views = names.stream()
+                    .map(name -> requests.view(entity(name)).toCompletableFuture())
+                    .toList();
             return CompletableFuture.allOf(views.toArray(CompletableFuture[]::new))
                     .thenApply(_ -> views.stream().map(CompletableFuture::join).toList());
         });

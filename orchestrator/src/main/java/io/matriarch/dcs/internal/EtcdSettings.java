@@ -7,7 +7,6 @@ import io.matriarch.lease.internal.EtcdConnection;
 import io.matriarch.lease.internal.admin.ClusterLogin;
 import io.matriarch.lease.internal.admin.LoginFiles;
 import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The etcd that each cluster declares, and the one that the orchestrators use for it. Reads the secret store, so calls block. */
 public record EtcdSettings(Supplier<EtcdChoice> server, SecretStore secrets) {
@@ -81,7 +81,10 @@ public record EtcdSettings(Supplier<EtcdChoice> server, SecretStore secrets) {
     private EtcdConnection login(ClusterLogin login, List<String> urls) {
         var files = server.get().prepared().map(shared -> new LoginFiles(shared).of(login));
         var access = files.flatMap(own -> own.find(urls))
-                .or(() -> read(login.cluster(), LOGIN, EtcdAccess.class))
+                .or(() -> logins(login.cluster())
+                        .filter(shared -> EtcdConnection.overlap(shared.endpoints(), urls))
+                        .map(EtcdConnection::access)
+                        .findFirst())
                 .orElseThrow(() -> new IllegalArgumentException(
                         "pg_etcd_login is true, but this orchestrator lacks the certificate %s; run matriarch prepare INVENTORY on it, or remove the key if prepare has not set this etcd up"
                                 .formatted(files.map(
@@ -93,10 +96,21 @@ public record EtcdSettings(Supplier<EtcdChoice> server, SecretStore secrets) {
 
     /** Keeps the login of a cluster with {@code pg_etcd_login} in the journal's database, for orchestrators that lack its file. */
     public void shareLogin(ClusterName cluster, ClusterSettings settings) {
-        var login = new Secret(ProtocolJson.write(unchecked(cluster, settings).access()));
+        var next = unchecked(cluster, settings);
+        // A move can be refused or cancelled, so the login for the etcd in use stays.
+        var inUse = stored(cluster).map(EtcdConnection::endpoints).orElse(List.of());
+        var kept = logins(cluster)
+                .filter(other -> EtcdConnection.overlap(other.endpoints(), inUse)
+                        && !EtcdConnection.overlap(other.endpoints(), next.endpoints()));
+        var login = new Secret(
+                ProtocolJson.write(Stream.concat(Stream.of(next), kept).toList()));
         if (!secrets.get(cluster, LOGIN).equals(Optional.of(login))) {
             secrets.put(cluster, LOGIN, login);
         }
+    }
+
+    private Stream<EtcdConnection> logins(ClusterName cluster) {
+        return read(cluster, LOGIN, EtcdConnection[].class).stream().flatMap(Stream::of);
     }
 
     /** What the orchestrator itself connects with. As root, it needs only one client for all clusters of an etcd. */

@@ -328,7 +328,7 @@ public record NamedSetting<T>(
     public static final NamedSetting<Boolean> ETCD_LOGIN = declare(
             "pg_etcd_login",
             "false",
-            "The cluster's hosts get an etcd login of their own, which reaches only its keys.",
+            "The cluster's hosts get an etcd user with permission only for its keys. Run `prepare` before `apply`.",
             "true or false",
             NamedSetting::flag);
 

@@ -8,6 +8,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,18 +28,24 @@ public record LoginFiles(EtcdClientFiles shared) {
                 logins().resolve(login.cluster() + "@" + URLEncoder.encode(login.namespace(), StandardCharsets.UTF_8)));
     }
 
-    /** The logins that have a certificate for one of these members, whichever inventory declares them. */
-    public List<ClusterLogin> issuedFor(List<String> urls) throws IOException {
+    /** The logins that have a certificate from this CA, whichever inventory declares them and whichever members they were issued for. */
+    public List<ClusterLogin> issuedBy(String authority) throws IOException {
         if (!Files.exists(logins())) {
             return List.of();
         }
-        try (var directories = Files.list(logins())) {
-            return directories
-                    .sorted()
-                    .flatMap(directory -> named(directory.getFileName().toString()).stream())
-                    .filter(login -> urls.stream().map(of(login)::file).anyMatch(Files::exists))
-                    .toList();
+        var issued = new LinkedHashSet<ClusterLogin>();
+        try (var files = Files.find(logins(), 2, (_, attributes) -> attributes.isRegularFile())) {
+            for (var file : files.sorted().toList()) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(authority.strip())) {
+                    named(logins().relativize(file).getName(0).toString()).ifPresent(issued::add);
+                }
+            }
         }
+        return List.copyOf(issued);
+    }
+
+    public boolean isOfALogin(Path file) {
+        return file.startsWith(logins());
     }
 
     private static Optional<ClusterLogin> named(String directory) {

@@ -71,13 +71,17 @@ public record EtcdLogins(EtcdCertificates certificates, LoginFiles files) {
         var urls = members.stream()
                 .map(member -> EtcdPlanner.clientUrl(member.host()))
                 .toList();
-        var needsShared = topology.instances()
-                .anyMatch(one -> !one.settings().usesExternalEtcd()
-                        && ClusterLogin.of(one.id().cluster(), one.settings()).isEmpty());
+        var needsShared = needsShared(topology.instances());
         var asRoot =
                 new EtcdProbe(new EtcdAccess(Optional.of(authority.trustedPem()), Optional.of(root), Optional.empty()));
-        var users = new EtcdUsers(asRoot, urls, declared, files.issuedFor(urls), needsShared, password(authority));
+        var users = new EtcdUsers(
+                asRoot, urls, declared, files.issuedBy(authority.trustedPem()), needsShared, password(authority));
         return new EtcdCredentials(hosts, clients, Optional.of(users), users.plan(), base.findings());
+    }
+
+    static boolean needsShared(Stream<HostSpec.Instance> instances) {
+        return instances.anyMatch(one -> !one.settings().usesExternalEtcd()
+                && ClusterLogin.of(one.id().cluster(), one.settings()).isEmpty());
     }
 
     static List<ClusterLogin> declared(Stream<HostSpec.Instance> instances) {
@@ -128,9 +132,10 @@ public record EtcdLogins(EtcdCertificates certificates, LoginFiles files) {
                     .flatMap(EtcdAccess::identity)
                     .map(EtcdAccess.Identity::certificates);
             if (!certificates.isCurrent(present, authority)) {
-                due.put(
-                        own.file(EtcdPlanner.clientUrl(member.host())),
-                        EtcdClientFiles.text(authority.trustedPem(), identity.get()));
+                var text = due.isEmpty()
+                        ? EtcdClientFiles.text(authority.trustedPem(), identity.get())
+                        : due.firstEntry().getValue();
+                due.put(own.file(EtcdPlanner.clientUrl(member.host())), text);
             }
         }
         return due;
@@ -157,6 +162,7 @@ public record EtcdLogins(EtcdCertificates certificates, LoginFiles files) {
                 etcd3:
                   hosts: [ "%s" ]
                   protocol: https
+                  use_proxies: true
                   cacert: %s
                   cert: %s/%s
                   username: %s

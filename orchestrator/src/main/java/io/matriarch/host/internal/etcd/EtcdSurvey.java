@@ -10,6 +10,7 @@ import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.host.internal.survey.Topology;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.lease.internal.EtcdConnection;
+import io.matriarch.lease.internal.admin.LoginFiles;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Sleeper;
@@ -17,6 +18,7 @@ import io.matriarch.tls.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -114,16 +116,21 @@ public record EtcdSurvey(Installation installation, Topology topology) {
 
     private Optional<Finding> logins(Group group, EtcdProbe probe) {
         var isOnlyEtcd = !installation.config().etcd().endpoints().isEmpty();
-        var logins = EtcdLogins.declared(topology.instances()
+        var instances = topology.instances()
                 .filter(one ->
-                        isOnlyEtcd || EtcdConnection.overlap(one.settings().etcdEndpoints(), group.urls())));
+                        isOnlyEtcd || EtcdConnection.overlap(one.settings().etcdEndpoints(), group.urls()))
+                .toList();
+        var logins = EtcdLogins.declared(instances.stream());
+        var hasUsers = group.urls().stream()
+                .map(new LoginFiles(installation.etcdClientFiles()).root()::file)
+                .anyMatch(Files::exists);
         var urls = group.statuses().stream()
                 .filter(status -> status instanceof EtcdStatus.Answering member && member.hasLeader())
                 .map(EtcdStatus::url)
                 .toList();
-        return logins.isEmpty() || urls.isEmpty()
+        return (logins.isEmpty() && !hasUsers) || urls.isEmpty()
                 ? Optional.empty()
-                : Optional.of(EtcdUsers.check(probe, urls, logins));
+                : Optional.of(EtcdUsers.check(probe, urls, logins, EtcdLogins.needsShared(instances.stream())));
     }
 
     private static List<Named> certificates(EtcdProbe probe, List<EtcdStatus> statuses) {

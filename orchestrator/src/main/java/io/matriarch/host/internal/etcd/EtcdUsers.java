@@ -110,7 +110,7 @@ record EtcdUsers(
         });
     }
 
-    /** Once authentication is on, a user that the administrator has deleted returns only if this inventory needs it. */
+    /** Once authentication is on, a shared user that the administrator has deleted returns only if this inventory needs it. */
     private List<User> needed(boolean authenticates) {
         if (!authenticates && declared.isEmpty()) {
             return List.of();
@@ -122,7 +122,7 @@ record EtcdUsers(
             users.add(new User(
                     LoginFiles.SHARED_USER, List.of(""), "for the shared certificate, which reaches all keys"));
         }
-        Stream.concat(declared.stream(), issued.stream().filter(_ -> !authenticates))
+        Stream.concat(declared.stream(), issued.stream())
                 .distinct()
                 .forEach(login -> users.add(new User(
                         login.user(), login.prefixes(), "confined to " + String.join(" and ", login.prefixes()))));
@@ -130,11 +130,20 @@ record EtcdUsers(
     }
 
     /** For {@code doctor}. */
-    static Finding check(EtcdProbe probe, List<String> urls, List<ClusterLogin> logins) {
+    static Finding check(EtcdProbe probe, List<String> urls, List<ClusterLogin> logins, boolean needsShared) {
         var remedy = "run matriarch prepare INVENTORY";
         try {
             return probe.ask(urls, etcd -> {
-                if (!etcd.authenticates()) {
+                var authenticates = etcd.authenticates();
+                if (authenticates && needsShared && !etcd.hasOwnRole(LoginFiles.SHARED_USER)) {
+                    return Findings.error(
+                            "etcd",
+                            "logins",
+                            "etcd lacks the user %s, so it refuses the clusters without pg_etcd_login"
+                                    .formatted(LoginFiles.SHARED_USER),
+                            remedy);
+                }
+                if (!authenticates && !logins.isEmpty()) {
                     return Findings.error(
                             "etcd", "logins", "authentication is off, so pg_etcd_login confines no cluster", remedy);
                 }

@@ -1,6 +1,5 @@
 package io.matriarch.http.internal.handover;
 
-import io.matriarch.inventory.internal.variable.Declarations;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
@@ -37,6 +36,8 @@ import io.matriarch.inventory.ApplyPlan;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.Inventory;
 import io.matriarch.inventory.TlsDefaults;
+import io.matriarch.inventory.internal.variable.Declarations;
+import io.matriarch.lease.internal.admin.ClusterLogin;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -168,6 +169,10 @@ public final class HandoverResource {
     private CompletionStage<HttpResponse> adopt(
             DeclaredCluster declared, HandoverPlanner.Adoption plan, boolean dryRun, Attribution by) {
         var name = declared.spec().name();
+        if (ClusterLogin.of(name, declared.spec().settings()).isPresent()) {
+            throw new Rejection(
+                    REFUSED, "adopt %s without pg_etcd_login, and apply that key afterwards".formatted(name));
+        }
         var steps = HandoverStep.of(plan.fromPatroni() ? HandoverKind.FROM_PATRONI : HandoverKind.FROM_REPLICATION);
         var body = body(
                 name,

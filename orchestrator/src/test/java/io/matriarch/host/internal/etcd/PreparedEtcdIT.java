@@ -285,6 +285,7 @@ final class PreparedEtcdIT {
             assertThat(acquire(splitBrainLease)).isInstanceOf(EtcdLock.Outcome.Held.class);
         }
         declare(false, "pg-b");
+        assertThat(certificateProblems(now)).singleElement().asString().contains("lacks the user matriarch");
         assertThat(prepare(now).userSteps()).singleElement().asString().startsWith("create the user matriarch,");
     }
 
@@ -314,6 +315,10 @@ final class PreparedEtcdIT {
 
         first.shareLogin(cluster, settings);
         assertThat(second.asOrchestrator(second.declared(cluster, settings))).isEqualTo(ofAgents);
+        assertThatThrownBy(() -> second.declared(cluster, settings.withEtcdEndpoints(List.of("http://127.0.0.9:1"))))
+                .hasMessageContaining("run matriarch prepare");
+        Files.writeString(new LoginFiles(files).root().file(declared.getFirst()), "damaged");
+        assertThat(first.asOrchestrator(ofAgents)).isEqualTo(ofAgents);
     }
 
     private void declareLogins(String... clusters) {
