@@ -158,20 +158,18 @@ public record AccessRules(
                 .toList();
     }
 
-    /** The same without the declared rules. Where no user would be left, the lines stay that PostgreSQL cannot reject. */
+    /**
+     * The same without the declared rules. Where no user would be left, they stay up to the first line that PostgreSQL may
+     * have rejected: a later line could admit those whom that one restricts.
+     */
     AccessRules withoutDeclared() {
-        var plain = declared.rules().stream()
-                .map(rule -> new AccessRule(
-                        rule.title(),
-                        rule.scope(),
-                        rule.lines().stream().filter(AccessRules::isPlain).toList()))
-                .toList();
-        var rest = others.equals("reject") ? new AccessSpec(plain, true) : AccessSpec.NONE;
+        var plain = declared.rules().stream().filter(this::holds).flatMap(rule -> rule.lines().stream()).takeWhile(AccessRules::isPlain).toList();
+        var rest = others.equals("reject") ? new AccessSpec(List.of(new AccessRule("", AccessRule.Scope.EVERYWHERE, plain)), true) : AccessSpec.NONE;
         return new AccessRules(own, members, osUser, replicator, rest, standing, encrypted, others);
     }
 
     private static boolean isPlain(AccessRule.Line line) {
-        return line.method().matches("scram-sha-256|md5|reject") && (line.users() + line.databases()).matches("[^@/]*");
+        return line.method().matches("scram-sha-256|md5|reject|trust|ident|peer") && (line.users() + line.databases()).matches("[^@/]*");
     }
 
     /** The text of pg_hba.conf. */
