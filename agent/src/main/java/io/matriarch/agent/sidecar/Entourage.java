@@ -11,19 +11,24 @@ public final class Entourage {
 
     /** All that shall run; a program that is not among them is stopped. */
     public static List<Sidecar> of(Situation situation) {
-        return of(situation, false, true);
+        return of(situation, false, true, List.of());
     }
 
     /**
      * @param preparedStatements whether the installed PgBouncer has {@code max_prepared_statements}
      * @param quietFilter see {@link HaproxyVersion#takesFilter}
+     * @param collectors see {@link PostgresExporter#collectorsOf}
      */
-    static List<Sidecar> of(Situation situation, boolean preparedStatements, boolean quietFilter) {
+    static List<Sidecar> of(
+            Situation situation, boolean preparedStatements, boolean quietFilter, List<String> collectors) {
         if (situation.retired()) {
             return List.of();
         }
         var others = Stream.of(
-                        Haproxy.of(situation, quietFilter), PostgresExporter.of(situation), BackupServer.of(situation))
+                        Haproxy.of(situation, quietFilter),
+                        PostgresExporter.of(situation, collectors),
+                        PostgresExporter.ofPooler(situation),
+                        BackupServer.of(situation))
                 .flatMap(Optional::stream);
         return Stream.concat(others, Pgbouncer.of(situation, preparedStatements).stream())
                 .toList();

@@ -2,6 +2,7 @@ package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.rest.MetricsPort;
+import io.matriarch.agent.sidecar.internal.monitoring.PoolerTotals;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.PoolerSpec;
@@ -18,13 +19,14 @@ import java.util.TreeMap;
 /** Answers Prometheus for the poolers of this node: asks their consoles each time. Never holds up whoever calls it. */
 public final class PoolerExporter implements AutoCloseable {
 
-    private static final String NAME = "pgbouncer-exporter";
+    private static final String NAME = "the metrics port of PgBouncer";
     private static final Duration BETWEEN_TRIES = Duration.ofSeconds(1);
 
     private final Path instance;
     private final Waiting waiting;
     private final Troubles troubles;
     private final MetricsPort port = new MetricsPort(this::metrics);
+    private final PoolerTotals totals = new PoolerTotals();
     private volatile Optional<PoolerSpec> poolers = Optional.empty();
     private Deadline nextTry;
 
@@ -41,7 +43,7 @@ public final class PoolerExporter implements AutoCloseable {
         var around = config.settings().around();
         var wanted = around.metrics()
                 .flatMap(MetricsSpec::poolerPort)
-                .filter(_ -> around.pooler().isPresent());
+                .filter(_ -> around.pooler().isPresent() && !PostgresExporter.usesPgExporter(config));
         poolers = around.pooler();
         if (wanted.isEmpty()) {
             port.close();
@@ -53,13 +55,14 @@ public final class PoolerExporter implements AutoCloseable {
         }
     }
 
-    private String metrics() {
+    /** One scrape runs at a time, because an older answer after a newer one would look like a restart of the pooler. */
+    private synchronized String metrics() {
         var answers = new TreeMap<String, List<SortedMap<String, String>>>();
         poolers.ifPresent(spec -> {
             answers.put(Pgbouncer.OWN, ask(Pgbouncer.OWN, spec.port()));
             answers.put(Pgbouncer.OF_LEADER, ask(Pgbouncer.OF_LEADER, spec.leaderPort()));
         });
-        return PoolerMetrics.of(answers);
+        return PoolerMetrics.of(answers) + totals.add(answers);
     }
 
     private List<SortedMap<String, String>> ask(String name, int socket) {

@@ -1,90 +1,202 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.internal.server.ProgramPath;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
+import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.protocol.spec.NamedSetting;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
- * Prometheus' exporter for PostgreSQL. It comes through the unix socket: no rule about networks can shut it out.
+ * The exporters that run as sidecars: Prometheus' postgres_exporter, or the pg_exporter that {@code pg_exporter_program} names. They
+ * connect through unix sockets, so no rule about networks can shut them out.
  *
- * @see <a href="https://github.com/prometheus-community/postgres_exporter">its variables</a>
+ * @see <a href="https://github.com/prometheus-community/postgres_exporter">postgres_exporter</a>
+ * @see <a href="https://github.com/pgsty/pg_exporter">pg_exporter</a>
  */
 final class PostgresExporter {
 
-    private static final String PASSWORD_FILE = "password";
-    private static final String QUERIES_FILE = "queries.yml";
+    /** Both programs run under this name, so that one has released the port before the other starts. */
+    private static final String NAME = "postgres-exporter";
 
-    /** In place of its own question, which a standby refuses: an error in PostgreSQL's log with every scrape. */
-    private static final String QUERIES = """
-            pg_replication_slots:
-              query: >
-                SELECT slot_name, coalesce(database, '') AS database, active::int AS active,
-                pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_receive_lsn() ELSE pg_current_wal_lsn() END,
-                restart_lsn) AS pg_wal_lsn_diff
-                FROM pg_replication_slots WHERE restart_lsn IS NOT NULL
-              metrics:
-                - slot_name: { usage: LABEL, description: Name of the replication slot }
-                - database: { usage: LABEL, description: Name of the database }
-                - active: { usage: GAUGE, description: Flag indicating if the slot is active }
-                - pg_wal_lsn_diff: { usage: GAUGE, description: Replication lag in bytes }
-            pg_wraparound:
-              query: SELECT datname, age(datfrozenxid) AS xid_age, mxid_age(datminmxid) AS multixact_age FROM pg_database
-              metrics:
-                - datname: { usage: LABEL, description: Name of the database }
-                - xid_age: { usage: GAUGE, description: Age of the oldest unfrozen transaction ID }
-                - multixact_age: { usage: GAUGE, description: Age of the oldest multixact ID }
-            """;
+    static final String PROGRAM = "prometheus-postgres-exporter";
+    private static final String PASSWORD_FILE = "password";
+    private static final String URL_FILE = "url";
+    private static final String QUERIES_FILE = "queries.yml";
+    private static final String QUERIES = resource(QUERIES_FILE);
+    private static final String LATER_QUERIES = resource("queries-since-0.13.yml");
+    private static final String READ_COMMITTED = "PGOPTIONS=-c default_transaction_isolation=read\\ committed";
+    private static final Pattern COLLECTOR = Pattern.compile("collector\\.(\\w+)");
+    private static final Duration HELP_TIMEOUT = Duration.ofSeconds(10);
 
     private PostgresExporter() {}
 
-    /** Absent where the cluster wants none. */
-    static Optional<Sidecar> of(Situation situation) {
-        return situation
-                .config()
-                .settings()
+    /** The collectors of that postgres_exporter, which exits when a flag names any other. */
+    static List<String> collectorsOf(String name, Commands commands) {
+        return ProgramPath.find(name).stream()
+                .map(program -> commands.run(List.of(program, "--help"), HELP_TIMEOUT))
+                .map(ran -> ran instanceof Commands.Ran.Exited exited ? exited.output() + exited.errors() : "")
+                .flatMap(help -> COLLECTOR.matcher(help).results())
+                .map(found -> found.group(1))
+                .toList();
+    }
+
+    /**
+     * Absent where the cluster wants none.
+     *
+     * @param collectors see {@link #collectorsOf}
+     */
+    static Optional<Sidecar> of(Situation situation, List<String> collectors) {
+        var config = situation.config();
+        return config.settings()
                 .around()
                 .metrics()
                 .flatMap(MetricsSpec::postgresPort)
-                .map(port -> of(situation, port));
+                .map(port -> usesPgExporter(config)
+                        ? pgExporterOfServer(config, port)
+                        : postgresExporter(config, port, collectors));
     }
 
-    private static Sidecar of(Situation situation, int port) {
+    static boolean usesPgExporter(AgentConfig config) {
+        return config.settings()
+                .declared(NamedSetting.EXPORTER_PROGRAM)
+                .flatMap(NamedSetting.EXPORTER_PROGRAM.parser())
+                .isPresent();
+    }
+
+    /** pg_exporter reads only one PgBouncer, so it gets the one through which the services reach this host's server. */
+    static Optional<Sidecar> ofPooler(Situation situation) {
         var config = situation.config();
-        var role = MetricsSpec.ROLE.name();
-        var password = Optional.ofNullable(config.rolePasswords().get(role));
-        var sockets = Home.below(Path.of(config.baseDirectory()), config.instance(), List.of())
-                .sockets();
+        var settings = config.settings();
+        var port = settings.around().metrics().flatMap(MetricsSpec::poolerPort);
+        var pooler = settings.around().pooler();
+        if (!usesPgExporter(config) || port.isEmpty() || pooler.isEmpty()) {
+            return Optional.empty();
+        }
+        var leads = situation.leader().equals(Optional.of(config.instance()));
+        var url = "postgresql://%s@/pgbouncer?%s"
+                .formatted(
+                        PoolerConsole.USER,
+                        socket(
+                                home(config).directory().resolve(leads ? Pgbouncer.OF_LEADER : Pgbouncer.OWN),
+                                leads ? pooler.get().leaderPort() : pooler.get().port()));
+        var collectors = settings.value(NamedSetting.POOLER_EXPORTER_COLLECTORS)
+                .or(() -> settings.value(NamedSetting.EXPORTER_COLLECTORS))
+                .orElseThrow();
+        return Optional.of(pgExporter(
+                config, "pgbouncer-exporter", port.get(), url, collectors, "PG_EXPORTER_AUTO_DISCOVERY=false"));
+    }
+
+    private static Sidecar pgExporterOfServer(AgentConfig config, int port) {
+        var url = "postgresql://%s:%s@/postgres?%s"
+                .formatted(MetricsSpec.ROLE.name(), encoded(password(config)), serverSocket(config));
+        var collectors =
+                config.settings().value(NamedSetting.EXPORTER_COLLECTORS).orElseThrow();
+        return pgExporter(config, NAME, port, url, collectors, "PG_EXPORTER_AUTO_DISCOVERY=true\n" + READ_COMMITTED);
+    }
+
+    private static Sidecar pgExporter(
+            AgentConfig config, String name, int port, String url, String collectors, String variables) {
         var files = new TreeMap<String, String>();
-        files.put(PASSWORD_FILE, password.map(secret -> secret.value()).orElse(""));
-        files.put(QUERIES_FILE, QUERIES);
-        files.put(Sidecar.ENVIRONMENT, """
-                DATA_SOURCE_URI=/postgres?host=%s&port=%d&sslmode=disable&application_name=exporter
-                DATA_SOURCE_USER=%s
-                DATA_SOURCE_PASS_FILE=%s
-                PGOPTIONS=-c default_transaction_isolation=read\\ committed
-                """.formatted(
-                        URLEncoder.encode(sockets.toString(), StandardCharsets.UTF_8),
-                        config.settings().port(),
-                        role,
-                        PASSWORD_FILE));
+        files.put(URL_FILE, url);
+        // With its default of 100 ms a busy server would count as down.
+        files.put(
+                Sidecar.ENVIRONMENT,
+                "PG_EXPORTER_CONNECT_TIMEOUT=2000\nPG_EXPORTER_URL_FILE=%s\n%s\n".formatted(URL_FILE, variables));
+        var program = config.settings().value(NamedSetting.EXPORTER_PROGRAM).orElseThrow();
         return new Sidecar(
-                "postgres-exporter",
-                "prometheus-postgres-exporter",
-                List.of(
-                        "prometheus-postgres-exporter",
-                        "--web.listen-address=%s:%d".formatted(config.address().inUrl(), port),
-                        "--extend.query-path=" + QUERIES_FILE),
+                name,
+                "",
+                List.of(program, listenFlag(config, port), "--config=" + collectors),
                 files,
                 List.of(),
                 new Reload.Restart(),
                 Optional.of(Probe.http(config.address().value(), port, "/")),
                 List.of());
+    }
+
+    private static Sidecar postgresExporter(AgentConfig config, int port, List<String> collectors) {
+        var command = new ArrayList<>(List.of(
+                PROGRAM, listenFlag(config, port), "--extend.query-path=" + QUERIES_FILE, "--no-collector.database"));
+        var files = new TreeMap<String, String>();
+        // Only the driver reads this file. The exporter itself exits on a password with a space, and logs that
+        // password.
+        files.put(
+                PASSWORD_FILE,
+                "*:*:*:*:" + password(config).replace("\\", "\\\\").replace(":", "\\:"));
+        files.put(QUERIES_FILE, QUERIES);
+        if (collectors.contains("stat_user_tables")) {
+            command.addAll(List.of("--no-collector.stat_user_tables", "--no-collector.statio_user_tables"));
+            files.put(QUERIES_FILE, QUERIES + LATER_QUERIES);
+        }
+        // This collector asks for columns that PostgreSQL 17 has removed, which would log an error in every scrape.
+        if (collectors.contains("bgwriter") && config.settings().majorVersion().orElse(0) >= 17) {
+            command.add("--no-collector.bgwriter");
+        }
+        files.put(Sidecar.ENVIRONMENT, """
+                DATA_SOURCE_URI=/postgres?%s&application_name=exporter
+                DATA_SOURCE_USER=%s
+                PGPASSFILE=%s
+                %s -c statement_timeout=8s -c jit=off -c search_path=pg_catalog
+                """.formatted(
+                        serverSocket(config), MetricsSpec.ROLE.name(), PASSWORD_FILE, READ_COMMITTED));
+        return new Sidecar(
+                NAME,
+                PROGRAM,
+                command,
+                files,
+                List.of(),
+                new Reload.Restart(),
+                Optional.of(Probe.http(config.address().value(), port, "/")),
+                List.of());
+    }
+
+    private static String listenFlag(AgentConfig config, int port) {
+        return "--web.listen-address=%s:%d".formatted(config.address().inUrl(), port);
+    }
+
+    private static String password(AgentConfig config) {
+        return Optional.ofNullable(config.rolePasswords().get(MetricsSpec.ROLE.name()))
+                .map(secret -> secret.value())
+                .orElse("");
+    }
+
+    private static Home home(AgentConfig config) {
+        return Home.below(Path.of(config.baseDirectory()), config.instance(), List.of());
+    }
+
+    private static String serverSocket(AgentConfig config) {
+        return socket(home(config).sockets(), config.settings().port());
+    }
+
+    private static String socket(Path directory, int port) {
+        return "host=%s&port=%d&sslmode=disable".formatted(encoded(directory.toString()), port);
+    }
+
+    /** In the password of a URL a plus sign is no space. */
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private static String resource(String name) {
+        try (var stream = Objects.requireNonNull(PostgresExporter.class.getResourceAsStream(name), name)) {
+            return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * A program beside PostgreSQL as it shall run now. It works in a directory of its own, which holds its files.
  *
  * @param name also that of its directory
- * @param debianPackage what to install where the program is missing
+ * @param debianPackage what to install where the program is missing; empty for a program that the inventory names
  * @param command it and its arguments, in the foreground; a path that is not absolute is below its directory
  * @param files text by name; may hold secrets, and nobody else can read them
  * @param check a command that exits with 0 when the files will do, run where they lie before they are taken; empty for none

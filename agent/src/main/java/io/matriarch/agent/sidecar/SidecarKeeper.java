@@ -40,6 +40,7 @@ public final class SidecarKeeper implements AutoCloseable {
     private final FormerPrimaryProbe formerPrimary;
     private final Optional<PoolerVersion> pooler;
     private final Optional<HaproxyVersion> haproxy;
+    private final List<String> collectors;
     private Optional<Situation> situation = Optional.empty();
     private List<Sidecar> directed = List.of();
     private boolean readOnly;
@@ -59,6 +60,7 @@ public final class SidecarKeeper implements AutoCloseable {
         var commands = new Commands(account, Path.of("/"));
         this.pooler = PoolerVersion.installed(commands);
         this.haproxy = HaproxyVersion.installed(commands);
+        this.collectors = PostgresExporter.collectorsOf(PostgresExporter.PROGRAM, commands);
     }
 
     /** Brings everything in line with what the agent knows now; returns at once. */
@@ -181,7 +183,8 @@ public final class SidecarKeeper implements AutoCloseable {
         return Entourage.of(
                 withDrain(now),
                 pooler.filter(PoolerVersion::tracksPreparedStatements).isPresent(),
-                haproxy.map(HaproxyVersion::takesFilter).orElse(true));
+                haproxy.map(HaproxyVersion::takesFilter).orElse(true),
+                collectors);
     }
 
     /**

@@ -228,9 +228,10 @@ final class SidecarWorker implements Runnable {
 
     private void start(Sidecar sidecar) throws IOException {
         if (!SidecarProcess.isInstalled(sidecar)) {
-            upkeep = upkeep.failed(
-                    "%s is not installed (Debian: apt-get install %s)".formatted(name, sidecar.debianPackage()),
-                    ticker.nanos());
+            var hint = sidecar.debianPackage().isEmpty()
+                    ? sidecar.command().getFirst() + " is missing or not executable"
+                    : "Debian: apt-get install " + sidecar.debianPackage();
+            upkeep = upkeep.failed("%s is not installed (%s)".formatted(name, hint), ticker.nanos());
         } else if (hasFreePorts(sidecar) && isAccepted(sidecar)) {
             LOG.info("starting {}", name);
             exitIsWatched = false;

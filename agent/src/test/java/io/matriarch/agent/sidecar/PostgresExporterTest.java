@@ -10,6 +10,8 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.PoolMode;
+import io.matriarch.protocol.spec.PoolerSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +21,18 @@ import org.junit.jupiter.api.Test;
 
 class PostgresExporterTest {
 
+    private static final ClusterSettings WITH_PG_EXPORTER = ClusterSettings.defaults()
+            .withPeriphery(Periphery.NONE
+                    .withMetrics(new MetricsSpec(Optional.of(9630), Optional.of(9631)))
+                    .withPooler(Optional.of(new PoolerSpec(6432, PoolMode.TRANSACTION, List.of(), List.of()))))
+            .withNamed(new TreeMap<>(Map.of("pg_exporter_program", "/opt/pg_exporter")));
+
     private static Optional<Sidecar> exporter(Periphery periphery) {
+        return PostgresExporter.of(
+                situation(ClusterSettings.defaults().withPeriphery(periphery), "pg-test-1"), List.of());
+    }
+
+    private static Situation situation(ClusterSettings settings, String leader) {
         var config = new AgentConfig(
                 InstanceId.parse("pg-test-1"),
                 new NodeAddress("fd00::11"),
@@ -27,12 +40,12 @@ class PostgresExporterTest {
                 Optional.empty(),
                 List.of(),
                 new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(1)),
-                ClusterSettings.defaults().withPeriphery(periphery),
+                settings,
                 List.of(),
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>(Map.of(MetricsSpec.ROLE.name(), new Secret("open sesame"))));
-        return PostgresExporter.of(new Situation(config, Optional.empty(), false, Optional.empty(), false));
+        return new Situation(config, Optional.of(InstanceId.parse(leader)), false, Optional.empty(), false);
     }
 
     @Test
@@ -44,15 +57,16 @@ class PostgresExporterTest {
                 .containsExactly(
                         "prometheus-postgres-exporter",
                         "--web.listen-address=[fd00::11]:9630",
-                        "--extend.query-path=queries.yml");
+                        "--extend.query-path=queries.yml",
+                        "--no-collector.database");
         assertThat(exporter.environment())
-                .containsEntry("DATA_SOURCE_PASS_FILE", "password")
+                .containsEntry("PGPASSFILE", "password")
                 .containsEntry("DATA_SOURCE_USER", "dbuser_monitor")
                 .hasEntrySatisfying(
                         "DATA_SOURCE_URI",
                         uri -> assertThat(uri)
-                                .startsWith("/postgres?host=%2Fsrv%2F100%25+pg%2Fpg-test-1%2Fsockets&port=5432&"));
-        assertThat(exporter.files()).containsEntry("password", "open sesame");
+                                .startsWith("/postgres?host=%2Fsrv%2F100%25%20pg%2Fpg-test-1%2Fsockets&port=5432&"));
+        assertThat(exporter.files()).containsEntry("password", "*:*:*:*:open sesame");
         assertThat(exporter.environment().toString()).doesNotContain("sesame");
     }
 
@@ -61,5 +75,33 @@ class PostgresExporterTest {
         assertThat(exporter(Periphery.NONE)).isEmpty();
         assertThat(exporter(Periphery.NONE.withMetrics(new MetricsSpec(Optional.empty(), Optional.of(9631)))))
                 .isEmpty();
+    }
+
+    @Test
+    void pgExporterReadsItsPasswordFromAFile() {
+        var exporter = PostgresExporter.of(situation(WITH_PG_EXPORTER, "pg-test-1"), List.of())
+                .orElseThrow();
+
+        assertThat(exporter.command())
+                .containsExactly(
+                        "/opt/pg_exporter", "--web.listen-address=[fd00::11]:9630", "--config=/etc/pg_exporter.yml");
+        assertThat(exporter.files().get("url")).startsWith("postgresql://dbuser_monitor:open%20sesame@/postgres?host=");
+        assertThat(exporter.environment().toString())
+                .contains("PG_EXPORTER_URL_FILE=url")
+                .doesNotContain("sesame");
+    }
+
+    @Test
+    void pgExporterReadsThePoolerThatServesThisInstancesClients() {
+        var own = WITH_PG_EXPORTER.withNamed(new TreeMap<>(
+                Map.of("pg_exporter_program", "/opt/pg_exporter", "pgbouncer_exporter_collectors", "/etc/pooler.yml")));
+        var onPrimary = PostgresExporter.ofPooler(situation(WITH_PG_EXPORTER, "pg-test-1"))
+                .orElseThrow();
+        var onStandby = PostgresExporter.ofPooler(situation(own, "pg-test-2")).orElseThrow();
+
+        assertThat(onPrimary.files().get("url")).contains("pg-test-1%2Fpgbouncer-leader&port=6433");
+        assertThat(onPrimary.command()).endsWith("--config=/etc/pg_exporter.yml");
+        assertThat(onStandby.files().get("url")).contains("pg-test-1%2Fpgbouncer&port=6432");
+        assertThat(onStandby.command()).endsWith("--config=/etc/pooler.yml");
     }
 }
