@@ -10,6 +10,28 @@ scrape_configs:
     # With patroni_ssl_enabled the agents serve HTTPS. Save the output of `matriarch ca export`, and add tls_config: { ca_file: ... }
     file_sd_configs:
       - files: ["/var/lib/matriarch/orchestrator/targets/pgsql/*.yml"]
+    # Only Pigsty's rules need these two steps.
+    metric_relabel_configs:
+      # The rules match these series with pg_up, which lacks the label that postgres_exporter adds to them.
+      - source_labels: [__name__]
+        regex: pg_db_.+|pg_in_recovery
+        target_label: server
+        replacement: ""
+      # pg_exporter reports a standby's name with the epoch that it has in quorum mode.
+      - source_labels: [appname]
+        regex: (.+)@[0-9]+
+        target_label: appname
+
+  # The node exporter of each database host, if you have installed it. Only Pigsty's rules need it. They expect one target for a
+  # host, also with several instances, so the labels of the instance are dropped.
+  - job_name: node
+    file_sd_configs:
+      - files: ["/var/lib/matriarch/orchestrator/targets/pgsql/*.yml"]
+    relabel_configs:
+      - { source_labels: [__address__], regex: "(.+):[0-9]+", target_label: __address__, replacement: "$1:9100" }
+      - { target_label: __scheme__, replacement: http }
+      - { target_label: job, replacement: node }
+      - { action: labeldrop, regex: cls|ins }
 
   # The orchestrators. If they require a token, as the packaged configuration does, add authorization: { credentials_file: FILE }
   # with the output of: matriarch token create prometheus --expires 365d

@@ -48,7 +48,8 @@ final class VocabularyTest {
                 "docs/configuration.md",
                 "docs/inventory-keys.md",
                 "monitoring/matriarch.rules.yml",
-                "monitoring/dashboard.json"
+                "monitoring/dashboard.json",
+                "monitoring/instance.json"
             })
     void referencesAndAlertsUseTheTermsOfTheField(String file) throws IOException {
         assertThat(findings(Files.readString(Path.of("..", file)))).as(file).isEmpty();

@@ -3,11 +3,14 @@ package io.matriarch.http.internal.explain;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.explain.Risk;
 import io.matriarch.explain.RiskAssessment;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.spec.BackupType;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -37,6 +40,8 @@ public final class RiskMetrics {
     private final MultiGauge findings;
     private final MultiGauge proofAges;
     private final MultiGauge restoreTimes;
+    private final MultiGauge backupEnds;
+    private final MultiGauge backupSizes;
 
     public RiskMetrics(MeterRegistry registry) {
         possible = MultiGauge.builder("matriarch.risk.failover.possible")
@@ -58,6 +63,14 @@ public final class RiskMetrics {
                 .description("Time that the last drill that passed took to copy its backup and replay the WAL")
                 .baseUnit("seconds")
                 .register(registry);
+        backupEnds = MultiGauge.builder("matriarch.backup.end.time")
+                .description("When the newest backup of this type ended, as a Unix time")
+                .baseUnit("seconds")
+                .register(registry);
+        backupSizes = MultiGauge.builder("matriarch.backup.stored")
+                .description("What the newest backup of this type added to its repository")
+                .baseUnit("bytes")
+                .register(registry);
         findings = MultiGauge.builder("matriarch.risk.findings")
                 .description("Number of conditions that would prevent or impair a failover or a restore")
                 .register(registry);
@@ -77,6 +90,27 @@ public final class RiskMetrics {
                     Tags.of("cls", risk.cluster(), "about", subject), Collections.frequency(found, subject))));
         }
         findings.register(rows, true);
+        showBackups(views);
+    }
+
+    private void showBackups(List<ClusterView> views) {
+        var ends = new ArrayList<MultiGauge.Row<?>>();
+        var sizes = new ArrayList<MultiGauge.Row<?>>();
+        for (var view : views) {
+            for (var type : BackupType.values()) {
+                var tags = Tags.of("cls", view.state().name().value(), "type", type.word());
+                view.archives().values().stream()
+                        .flatMap(archive -> archive.backups().stream())
+                        .filter(backup -> backup.type() == type)
+                        .max(Comparator.comparing(ArchiveReport.Backup::endedAt))
+                        .ifPresent(newest -> {
+                            ends.add(MultiGauge.Row.of(tags, newest.endedAt().getEpochSecond()));
+                            sizes.add(MultiGauge.Row.of(tags, newest.storedBytes()));
+                        });
+            }
+        }
+        backupEnds.register(ends, true);
+        backupSizes.register(sizes, true);
     }
 
     private static void show(MultiGauge gauge, List<Risk> risks, Function<Risk, Optional<? extends Number>> figure) {
