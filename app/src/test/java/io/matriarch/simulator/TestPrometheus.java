@@ -17,10 +17,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.StreamSupport;
 
 /** A real Prometheus with the configuration that comes with Matriarch, but for where the targets are, and how often it asks. */
-final class TestPrometheus implements AutoCloseable {
+public final class TestPrometheus implements AutoCloseable {
 
     private static final Path CONFIGURATION = Path.of("../monitoring/prometheus.yml");
     private static final String RULES = "matriarch.rules.yml";
@@ -37,12 +38,17 @@ final class TestPrometheus implements AutoCloseable {
     }
 
     static TestPrometheus start(Path directory, RunningDemo demo) throws IOException {
+        return start(directory, demo.targets(), UnaryOperator.identity());
+    }
+
+    /** @param edit is applied to the text of the configuration and to that of the rules */
+    public static TestPrometheus start(Path directory, Path targets, UnaryOperator<String> edit) throws IOException {
         var text = Files.readString(CONFIGURATION);
         assertThat(text).contains(TARGETS, INTERVAL, RULES);
         var configuration = Files.writeString(
                 directory.resolve("prometheus.yml"),
-                text.replace(TARGETS, demo.targets().toString()).replace(INTERVAL, "scrape_interval: 1s"));
-        Files.copy(CONFIGURATION.resolveSibling(RULES), directory.resolve(RULES));
+                edit.apply(text).replace(TARGETS, targets.toString()).replace(INTERVAL, "scrape_interval: 1s"));
+        Files.writeString(directory.resolve(RULES), edit.apply(Files.readString(CONFIGURATION.resolveSibling(RULES))));
         var port = freePort();
         var process = new ProcessBuilder(
                         "prometheus",
@@ -71,6 +77,15 @@ final class TestPrometheus implements AutoCloseable {
                                 labels.path("cls").asText(),
                                 labels.path("ins").asText(),
                                 labels.path("ip").asText()))
+                .sorted()
+                .toList();
+    }
+
+    /** The value of that label in each series that a query finds, in order. */
+    public List<String> labels(String label, String query) throws IOException, InterruptedException {
+        var answer = get("/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
+        return StreamSupport.stream(answer.path("result").spliterator(), false)
+                .map(series -> series.path("metric").path(label).asText())
                 .sorted()
                 .toList();
     }
