@@ -10,11 +10,10 @@ scrape_configs:
     # With patroni_ssl_enabled the agents serve HTTPS. Save the output of `matriarch ca export`, and add tls_config: { ca_file: ... }
     file_sd_configs:
       - files: ["/var/lib/matriarch/orchestrator/targets/pgsql/*.yml"]
-    # Only Pigsty's rules need these two steps.
     metric_relabel_configs:
-      # The rules match these series with pg_up, which lacks the label that postgres_exporter adds to them.
+      # postgres_exporter adds this label to the series of custom queries. Joins with its other series, as in Pigsty's rules, fail with it.
       - source_labels: [__name__]
-        regex: pg_db_.+|pg_in_recovery
+        regex: pg_db_.+|pg_in_recovery|pg_database_.+|pg_stat(io)?_user_tables_.+
         target_label: server
         replacement: ""
       # pg_exporter reports a standby's name with the epoch that it has in quorum mode.

@@ -163,13 +163,20 @@ public record AccessRules(
      * have rejected: a later line could admit those whom that one restricts.
      */
     AccessRules withoutDeclared() {
-        var plain = declared.rules().stream().filter(this::holds).flatMap(rule -> rule.lines().stream()).takeWhile(AccessRules::isPlain).toList();
-        var rest = others.equals("reject") ? new AccessSpec(List.of(new AccessRule("", AccessRule.Scope.EVERYWHERE, plain)), true) : AccessSpec.NONE;
+        var plain = declared.rules().stream()
+                .filter(this::holds)
+                .flatMap(rule -> rule.lines().stream())
+                .takeWhile(AccessRules::isPlain)
+                .toList();
+        var rest = others.equals("reject")
+                ? new AccessSpec(List.of(new AccessRule("", AccessRule.Scope.EVERYWHERE, plain)), true)
+                : AccessSpec.NONE;
         return new AccessRules(own, members, osUser, replicator, rest, standing, encrypted, others);
     }
 
     private static boolean isPlain(AccessRule.Line line) {
-        return line.method().matches("scram-sha-256|md5|reject|trust|ident|peer") && (line.users() + line.databases()).matches("[^@/]*");
+        return line.method().matches("scram-sha-256|md5|reject|trust|ident|peer")
+                && (line.users() + line.databases()).matches("[^@/]*");
     }
 
     /** The text of pg_hba.conf. */

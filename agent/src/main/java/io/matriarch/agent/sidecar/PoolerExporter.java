@@ -29,6 +29,8 @@ public final class PoolerExporter implements AutoCloseable {
     private final PoolerTotals totals = new PoolerTotals();
     private volatile Optional<PoolerSpec> poolers = Optional.empty();
     private Deadline nextTry;
+    private String lastTotals = "";
+    private long addedNanos;
 
     /** @param instance the directory of the instance, in which each sidecar has one of its own */
     public PoolerExporter(Path instance, Waiting waiting, Troubles troubles) {
@@ -55,14 +57,25 @@ public final class PoolerExporter implements AutoCloseable {
         }
     }
 
-    /** One scrape runs at a time, because an older answer after a newer one would look like a restart of the pooler. */
-    private synchronized String metrics() {
+    private String metrics() {
+        var beganNanos = waiting.ticker().nanos();
         var answers = new TreeMap<String, List<SortedMap<String, String>>>();
         poolers.ifPresent(spec -> {
             answers.put(Pgbouncer.OWN, ask(Pgbouncer.OWN, spec.port()));
             answers.put(Pgbouncer.OF_LEADER, ask(Pgbouncer.OF_LEADER, spec.leaderPort()));
         });
-        return PoolerMetrics.of(answers) + totals.add(answers);
+        return PoolerMetrics.of(answers) + totals(answers, beganNanos);
+    }
+
+    /** Answers that may be older than the last ones are left out, because they would look like a restart of the pooler. */
+    private String totals(SortedMap<String, List<SortedMap<String, String>>> answers, long beganNanos) {
+        synchronized (totals) {
+            if (lastTotals.isEmpty() || beganNanos - addedNanos >= 0) {
+                lastTotals = totals.add(answers);
+                addedNanos = waiting.ticker().nanos();
+            }
+            return lastTotals;
+        }
     }
 
     private List<SortedMap<String, String>> ask(String name, int socket) {

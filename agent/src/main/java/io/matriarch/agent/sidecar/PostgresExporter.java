@@ -45,6 +45,13 @@ final class PostgresExporter {
 
     private PostgresExporter() {}
 
+    /** Changes when postgres_exporter is installed or upgraded. */
+    static long modifiedMillis() {
+        return ProgramPath.find(PROGRAM)
+                .map(program -> Path.of(program).toFile().lastModified())
+                .orElse(0L);
+    }
+
     /** The collectors of that postgres_exporter, which exits when a flag names any other. */
     static List<String> collectorsOf(String name, Commands commands) {
         return ProgramPath.find(name).stream()
@@ -106,7 +113,13 @@ final class PostgresExporter {
                 .formatted(MetricsSpec.ROLE.name(), encoded(password(config)), serverSocket(config));
         var collectors =
                 config.settings().value(NamedSetting.EXPORTER_COLLECTORS).orElseThrow();
-        return pgExporter(config, NAME, port, url, collectors, "PG_EXPORTER_AUTO_DISCOVERY=true\n" + READ_COMMITTED);
+        return pgExporter(
+                config,
+                NAME,
+                port,
+                url,
+                collectors,
+                "PG_EXPORTER_AUTO_DISCOVERY=true\n" + READ_COMMITTED + " -c search_path=monitor,public");
     }
 
     private static Sidecar pgExporter(
@@ -151,7 +164,7 @@ final class PostgresExporter {
                 DATA_SOURCE_URI=/postgres?%s&application_name=exporter
                 DATA_SOURCE_USER=%s
                 PGPASSFILE=%s
-                %s -c statement_timeout=8s -c jit=off -c search_path=pg_catalog
+                %s -c statement_timeout=6s -c lock_timeout=200ms -c jit=off -c search_path=pg_catalog
                 """.formatted(
                         serverSocket(config), MetricsSpec.ROLE.name(), PASSWORD_FILE, READ_COMMITTED));
         return new Sidecar(

@@ -30,6 +30,8 @@ public final class SidecarKeeper implements AutoCloseable {
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
     private static final Duration BETWEEN_LOOKS_AT_POOLERS = Duration.ofMillis(2);
 
+    private static final Duration BETWEEN_LOOKS_AT_EXPORTER = Duration.ofMinutes(1);
+
     private final Path directory;
     private final OsAccount account;
     private final Waiting waiting;
@@ -40,7 +42,7 @@ public final class SidecarKeeper implements AutoCloseable {
     private final FormerPrimaryProbe formerPrimary;
     private final Optional<PoolerVersion> pooler;
     private final Optional<HaproxyVersion> haproxy;
-    private final List<String> collectors;
+    private volatile List<String> collectors;
     private Optional<Situation> situation = Optional.empty();
     private List<Sidecar> directed = List.of();
     private boolean readOnly;
@@ -71,6 +73,7 @@ public final class SidecarKeeper implements AutoCloseable {
         }
         if (situation.isEmpty()) {
             leftBehind().forEach(this::worker);
+            threads.add(Thread.ofVirtual().name("exporter version").start(this::followExporter));
             var probe = new ServiceProbe(
                     directory,
                     waiting,
@@ -93,6 +96,31 @@ public final class SidecarKeeper implements AutoCloseable {
         var transactions = next.config().settings().around().pooler().filter(spec -> spec.mode() != PoolMode.SESSION);
         troubles.tell("PgBouncer's version", transactions.flatMap(_ -> pooler).flatMap(PoolerVersion::advice));
         direct(next);
+    }
+
+    /** The exporter's flags depend on its version, which can change while the agent runs. */
+    private void followExporter() {
+        try {
+            var knownMillis = PostgresExporter.modifiedMillis();
+            while (true) {
+                waiting.pause().pause(BETWEEN_LOOKS_AT_EXPORTER);
+                var modifiedMillis = PostgresExporter.modifiedMillis();
+                if (modifiedMillis != knownMillis || collectors.isEmpty()) {
+                    knownMillis = modifiedMillis;
+                    useCollectors(PostgresExporter.collectorsOf(
+                            PostgresExporter.PROGRAM, new Commands(account, Path.of("/"))));
+                }
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void useCollectors(List<String> found) {
+        if (!found.equals(collectors) && !Thread.currentThread().isInterrupted()) {
+            collectors = found;
+            situation.ifPresent(this::direct);
+        }
     }
 
     private void direct(Situation next) {

@@ -23,7 +23,9 @@ pg_wraparound:
 # The size costs a system call for each file, and the built-in collector reads it in every scrape.
 pg_database:
   cache_seconds: 300
-  query: SELECT datname, pg_database_size(oid) AS size_bytes, datconnlimit AS connection_limit FROM pg_database
+  query: >
+    SELECT datname, CASE WHEN clock_timestamp() < statement_timestamp() + '3s' THEN pg_database_size(oid) END AS size_bytes,
+      datconnlimit AS connection_limit FROM pg_database
   metrics:
     - datname: { usage: LABEL }
     - size_bytes: { usage: GAUGE, description: Disk space used by the database }

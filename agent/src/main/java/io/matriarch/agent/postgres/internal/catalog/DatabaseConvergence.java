@@ -362,7 +362,8 @@ final class DatabaseConvergence {
         return !builtin.isEmpty()
                 && (spec.encoding().filter(name -> !plain(name).equals("utf8")).isPresent()
                         || Stream.of(
-                                        spec.locale(), spec.more().collation().filter(name -> !name.matches("(?i)C(\\.UTF-?8)?")),
+                                        spec.locale(),
+                                        spec.more().collation().filter(name -> !name.matches("(?i)C(\\.UTF-?8)?")),
                                         spec.more().characterType())
                                 .flatMap(Optional::stream)
                                 .anyMatch(name -> !builtin.contains(name)));
