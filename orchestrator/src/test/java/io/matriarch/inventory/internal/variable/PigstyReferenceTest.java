@@ -37,7 +37,13 @@ final class PigstyReferenceTest {
             pgbouncer_ignore_param pgbouncer_log_dir pgbouncer_poolmode pgbouncer_port pgbouncer_sslmode
             pgsodium_getkey_script pgsodium_key""".split("\\s+", -1));
 
-    private static final String PAGE = """
+    @Test
+    void theReferenceIsCurrent() throws IOException {
+        assertThat(PARAMETERS).hasSize(124).doesNotHaveDuplicates();
+        var parameters = PARAMETERS.stream().map(PigstyReferenceTest::row).collect(Collectors.joining());
+
+        GeneratedPage.assertCurrent(
+                "pigsty-reference.md", "DefaultParameters, InventoryKeys and IgnoredKeys", """
             # Pigsty's templates and parameters
 
             [pigsty.md](pigsty.md) explains `pg_defaults: pigsty`, how sizes follow from the host, and what differs on purpose.
@@ -49,17 +55,8 @@ final class PigstyReferenceTest {
             %s
             ## Parameters
 
-            %s""";
-
-    @Test
-    void theReferenceIsCurrent() throws IOException {
-        assertThat(PARAMETERS).hasSize(124).doesNotHaveDuplicates();
-        var parameters = PARAMETERS.stream().map(PigstyReferenceTest::row).collect(Collectors.joining());
-
-        GeneratedPage.assertCurrent(
-                "pigsty-reference.md",
-                "DefaultParameters, InventoryKeys and IgnoredKeys",
-                PAGE.formatted(templates(), GeneratedPage.head("parameter", "here", "meaning") + parameters));
+            %s""".formatted(
+                                templates(), GeneratedPage.head("parameter", "here", "meaning") + parameters));
     }
 
     private static String row(String name) {
