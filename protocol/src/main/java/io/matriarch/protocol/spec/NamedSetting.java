@@ -256,11 +256,13 @@ public record NamedSetting<T>(
     public static final NamedSetting<List<String>> OPTIONAL_EXTENSIONS = declare(
             "pg_optional_extensions",
             "",
-            "Extensions that are created where their files exist, each as `schema.name`, separated by commas; by default those of `pg_defaults`.",
-            "a list such as public.pg_stat_statements, monitor.pgstattuple",
-            text -> matching("(\\w{1,63}\\.[\\w-]{1,63}(, *|$)){0,64}")
-                    .apply(text)
-                    .map(NamedSetting::words));
+            "Extensions that are created where their files exist, each as `schema.name`, separated by commas, or `none`; by default those of `pg_defaults`.",
+            "none, or a list such as public.pg_stat_statements, monitor.pgstattuple",
+            text -> text.equals("none")
+                    ? Optional.of(List.of())
+                    : matching("(\\w{1,63}\\.[\\w-]{1,63}(, *|$)){1,64}")
+                            .apply(text)
+                            .map(NamedSetting::words));
 
     public static final NamedSetting<String> FS_MAIN = declare(
             "pg_fs_main",
