@@ -1,4 +1,4 @@
-/** What the databases need of this host, and the shutdown of the host. Open {@link SoftwareSurvey} first. */
+/** What the databases need of this host, its shutdown, and the agent's memory. Open {@link SoftwareSurvey} first. */
 @NullMarked
 package io.matriarch.agent.postgres.internal.host;
 
