@@ -135,7 +135,12 @@ final class AdoptSystemIT {
         assertThat(refused.output())
                 .contains("pg_rpo is not 0", "pg_parameters.work_mem is '8MB', but the server has '7MB'");
         Files.writeString(inventory, text);
-        succeeds("adopt", inventory.toString(), "--dry-run");
+        assertThat(cluster.ask(1, AdoptionLab.functionWithLocalLibrary())).isEmpty();
+        assertThat(succeeds("adopt", inventory.toString(), "--dry-run"))
+                .contains("pg-plain-2 lacks the library ./local")
+                .doesNotContain("pg-plain-1 lacks");
+        cluster.ask(1, "drop function autoinc");
+        assertThat(succeeds("adopt", inventory.toString(), "--dry-run")).doesNotContain("lacks the library");
         assertThat(lab.files().nodes().resolve("pg-plain-1")).doesNotExist();
         var before = cluster.fingerprint(pair);
 

@@ -332,4 +332,10 @@ final class AdoptionLab implements AutoCloseable {
         }
         files.delete();
     }
+
+    /** SQL for a function in C whose library is a file of the data directory, which no standby has. */
+    static String functionWithLocalLibrary() {
+        return "copy (select where false) to program 'cp %s/../lib/autoinc.so local.so'; create function autoinc() returns trigger language c as './local'"
+                .formatted(BIN);
+    }
 }

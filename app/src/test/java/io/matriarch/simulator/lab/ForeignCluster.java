@@ -34,7 +34,8 @@ record ForeignCluster(AdoptionLab lab, String name) {
 
     /** Waits for a primary with so many streaming standbys, and returns it. */
     int awaitPrimary(int standbys) throws InterruptedException {
-        var query = "select count(*) from pg_stat_replication where state = 'streaming' and not pg_is_in_recovery()";
+        var query =
+                "select count(*) from pg_stat_replication where state = 'streaming' and application_name <> 'pg_basebackup' and not pg_is_in_recovery()";
         lab.await(
                 "a primary with %d standbys".formatted(standbys),
                 () -> HOSTS.stream().anyMatch(host -> ask(host, query).equals(Integer.toString(standbys))));

@@ -90,6 +90,13 @@ final class SiteSwitchSystemIT {
         east.run("drill", east.name());
         east.run("replay", east.name(), "--verify");
         east.run("sla", east.name());
+
+        assertThat(east.sql(AdoptionLab.functionWithLocalLibrary())).isEmpty();
+        lab.await(
+                "a warning that the standby site differs",
+                () -> lab.matriarch("site", "switchover", west.name(), "--dry-run")
+                        .output()
+                        .matches("(?s).*pg-west-. lacks the library ./local.*"));
     }
 
     private void switchOver(Site from, Site to, String killedAt) throws Exception {
