@@ -9,6 +9,7 @@ import io.matriarch.protocol.spec.BackupType;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -56,5 +57,12 @@ public final class Crontab {
             case "diff" -> BackupType.DIFF;
             case null, default -> BackupType.INCR;
         };
+    }
+
+    /** The first of these times after {@code now}, in UTC. */
+    public static Optional<Instant> next(String times, Instant now) {
+        return ExecutionTime.forCron(PARSER.parse(times))
+                .nextExecution(now.truncatedTo(ChronoUnit.SECONDS).atZone(ZoneOffset.UTC))
+                .map(ZonedDateTime::toInstant);
     }
 }

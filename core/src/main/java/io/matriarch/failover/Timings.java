@@ -85,6 +85,11 @@ public record Timings(
         return Duration.ofSeconds(Math.clamp(lease.ttl().toSeconds() / 3, 2, 10));
     }
 
+    /** After this an agent is asked for a report. One that has nothing new to say still reports sooner. */
+    public Duration lateReport() {
+        return Duration.ofMillis(silence.toMillis() * 3 / 4);
+    }
+
     /** How long a TCP handshake may take before it counts as unanswered. */
     public Duration probe() {
         return Duration.ofMillis(silence.toMillis() / 2);

@@ -31,6 +31,7 @@ import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -188,6 +189,16 @@ final class IntegrityDecisionsTest {
                 BackupOptions.NONE.withDrills(new DrillSpec(Optional.of("0 3 * * *"), List.of()))));
         var calendar = BackupCalendar.from(nightly.now());
         assertThat(calendar.advance(context(nightly)).events()).isEmpty();
+
+        var deadline = calendar.deadlines(context(nightly))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        assertThat(deadline).isAfter(nightly.now()).asString().endsWith("T03:00:00Z");
+        assertThat(calendar.advance(DecisionContext.preview(nightly.state(), nightly.seen(), deadline.minusMillis(1)))
+                        .events())
+                .isEmpty();
+        var justAfter = DecisionContext.preview(nightly.state(), nightly.seen(), deadline.plusMillis(1));
+        assertThat(calendar.deadlines(justAfter)).containsExactly(justAfter.now());
 
         var step = calendar.advance(context(nightly.after(Duration.ofDays(1))));
 

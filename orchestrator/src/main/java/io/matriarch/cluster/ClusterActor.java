@@ -25,6 +25,8 @@ import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.drain.DrainWarnings;
 import io.matriarch.cluster.internal.etcd.EtcdMoveDriver;
 import io.matriarch.cluster.internal.handover.HandoverDriver;
+import io.matriarch.cluster.internal.idle.Idleness;
+import io.matriarch.cluster.internal.journal.JournalCheck;
 import io.matriarch.cluster.internal.rollout.CommitWarning;
 import io.matriarch.cluster.internal.site.SiteCourier;
 import io.matriarch.failover.Assessment.Need;
@@ -58,7 +60,6 @@ import io.matriarch.story.EventSentences;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -111,15 +112,14 @@ public final class ClusterActor
     }
 
     /** @param life in which it was heard: what waited while the actor recovered is no news */
-    private record Heard(NodeNews news, long life) implements Message {}
+    private record Heard(NodeNews news, long number, long life) implements Message {}
 
     private record KeySeen(LeaderKey key, long life) implements Message {}
 
     /** It should not have; its ref, since a name does not say which one it was. */
     record SupervisorEnded(InstanceId instance, ActorRef<NodeSupervisor.Command> supervisor) implements Message {}
 
-    /** What the journal's last number is, where it can be known, and what ours was before the question. */
-    private record JournalAnswered(OptionalLong last, long written, long life) implements Message {}
+    private record JournalAnswered(JournalCheck.Head head, long life) implements Message {}
 
     /** Everything has been heard that waited while the event of that number was being written. */
     private record CaughtUp(long sequenceNumber) implements Message {}
@@ -127,22 +127,15 @@ public final class ClusterActor
     /** etcd has answered the {@link DeciderKey}, or the hosts the {@link HandoverDriver}, which goes on with {@code step}. */
     private record EtcdAnswered(Runnable step, long life) implements Message {}
 
-    private enum AskJournal implements Message {
-        ASK_JOURNAL
-    }
-
     private enum Tick implements Message {
         TICK
     }
 
     private static final Duration TICK_EVERY = Duration.ofMillis(250);
-    /** While all is well: time alone changes nothing then, and what does is told. */
+    /** While all is well, but something still waits for its time. An idle cluster has no tick. */
     private static final Duration TICK_IN_PEACE = Duration.ofSeconds(1);
 
     private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(100);
-    private static final Duration ASK_JOURNAL_EVERY = Duration.ofSeconds(5);
-    /** A question that has not been answered by then never will be, or by a database that is busy enough. */
-    private static final Duration JOURNAL_PATIENCE = Duration.ofSeconds(30);
 
     private static final BackoffSupervisorStrategy RECOVER_AGAIN =
             SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(5), 0.2);
@@ -156,6 +149,9 @@ public final class ClusterActor
     private final EventNarrator narrator = new EventNarrator();
     private final AttributionAdapter attributions = new AttributionAdapter();
     private long lives;
+    private long heard;
+    private IdleWatch idle;
+    private JournalCheck journalCheck;
     private Crew crew;
     private HandoverDriver handovers;
     private EtcdMoveDriver etcdMoves;
@@ -186,7 +182,9 @@ public final class ClusterActor
         this.clock = new SteadyClock(surroundings.clock(), surroundings.ticker());
         this.seen = Observations.none(clock.instant());
         this.clockWatch = new ClockWatch(ClusterState.unknown(name));
-        this.crew = crew();
+        this.idle = idleWatch();
+        this.journalCheck = journalCheck();
+        this.crew = new Crew(context, surroundings, idle);
         this.handovers = new HandoverDriver(surroundings.handovers(), inActor());
         this.etcdMoves = new EtcdMoveDriver(inActor());
         this.courier = new SiteCourier(others, inActor());
@@ -225,8 +223,8 @@ public final class ClusterActor
     public SignalHandler<ClusterState> signalHandler() {
         return newSignalHandlerBuilder()
                 .onSignal(RecoveryCompleted.instance(), this::onRecovered)
-                .onSignal(PreRestart.instance(), state -> leaveEtcd())
-                .onSignal(PostStop.instance(), state -> leaveEtcd())
+                .onSignal(PreRestart.instance(), state -> end())
+                .onSignal(PostStop.instance(), state -> end())
                 .build();
     }
 
@@ -246,18 +244,29 @@ public final class ClusterActor
     }
 
     private ReplyEffect<ClusterEvent, ClusterState> onMessage(ClusterState state, Message message) {
+        if (!(message instanceof GetView)) {
+            idle.end().ifPresent(latest -> {
+                seen = latest;
+                skipCalendarToNow(state);
+                tick(TICK_EVERY);
+            });
+        }
         return switch (message) {
             case Execute execute -> onExecute(state, execute);
-            case GetView ask -> Effect().reply(ask.replyTo(), view(state));
+            case GetView ask ->
+                Effect().reply(ask.replyTo(), idle.<ClusterView>read(seen, latest -> view(state, latest)));
             case FindDrift find -> onFindDrift(state, find);
             case ReadCatalog read -> {
                 crew.readCatalog(read);
                 yield Effect().noReply();
             }
-            case Heard heard when heard.life() == lives -> onNews(state, heard.news());
+            case Heard(var news, var number, var life)
+            when life == lives -> {
+                heard = number;
+                yield onNews(state, news);
+            }
             case KeySeen sighting when sighting.life() == lives -> onKey(state, sighting.key());
-            case JournalAnswered answered
-            when answered.life() == lives -> onJournalAnswered(answered.last(), answered.written());
+            case JournalAnswered answered when answered.life() == lives -> onJournalAnswered(answered.head());
             case EtcdAnswered answered
             when answered.life() == lives -> {
                 answered.step().run();
@@ -267,11 +276,19 @@ public final class ClusterActor
             case Heard stale -> Effect().noReply();
             case KeySeen stale -> Effect().noReply();
             case JournalAnswered stale -> Effect().noReply();
-            case AskJournal ask -> askJournal();
+
             case SupervisorEnded(var instance, var supervisor) -> onSupervisorEnded(state, instance, supervisor);
             case CaughtUp caughtUp -> onCaughtUp(state, caughtUp.sequenceNumber());
             case Tick tick -> onTick(state);
         };
+    }
+
+    /** In place of the ticks that an idle cluster lacks. Otherwise a schedule that is declared next would count for the time that has passed. */
+    private void skipCalendarToNow(ClusterState state) {
+        var due = calendar.advance(DecisionContext.preview(state, seen, clock.instant()));
+        if (due.events().isEmpty()) {
+            calendar = due.next();
+        }
     }
 
     private void onRecovered(ClusterState state) {
@@ -303,21 +320,46 @@ public final class ClusterActor
         lives++;
         seen = Observations.none(clock.instant());
         caughtUpTo = lastSequenceNumber(context);
-        crew = crew();
+        heard = 0;
+        idle = idleWatch();
+        journalCheck = journalCheck();
+        crew = new Crew(context, surroundings, idle);
         handovers = new HandoverDriver(surroundings.handovers(), inActor());
         etcdMoves = new EtcdMoveDriver(inActor());
         courier = new SiteCourier(others, inActor());
         askedAt = java.time.Instant.MIN;
         calendar = BackupCalendar.from(clock.instant());
         tick(TICK_EVERY);
-        askJournalAfter(ASK_JOURNAL_EVERY);
+        journalCheck.start(caughtUpTo);
     }
 
     /** Its news come straight to the actor: by way of an adapter each would take two steps. */
-    private Crew crew() {
+    private IdleWatch idleWatch() {
         var self = context.getSelf();
         var life = lives;
-        return new Crew(context, surroundings, news -> self.tell(new Heard(news, life)));
+        return new IdleWatch((news, number) -> self.tell(new Heard(news, number, life)), () -> self.tell(Tick.TICK));
+    }
+
+    private JournalCheck journalCheck() {
+        var self = context.getSelf();
+        var life = lives;
+        var deputy = idle;
+        return new JournalCheck(
+                context.getSystem(), surroundings.journal(), persistenceId().id(), head -> {
+                    if (!deputy.isIdleAt(head.last())) {
+                        self.tell(new JournalAnswered(head, life));
+                    }
+                });
+    }
+
+    private Consumer<Runnable> inActorUnlessIdle() {
+        var deputy = idle;
+        var inActor = inActor();
+        return step -> {
+            if (!deputy.takesAnswer(step)) {
+                inActor.accept(step);
+            }
+        };
     }
 
     private Consumer<Runnable> inActor() {
@@ -331,32 +373,17 @@ public final class ClusterActor
         timers.startTimerWithFixedDelay(Tick.TICK, Tick.TICK, every);
     }
 
-    private void askJournalAfter(Duration delay) {
-        timers.startSingleTimer(AskJournal.ASK_JOURNAL, AskJournal.ASK_JOURNAL, delay);
-    }
-
-    /** One question at a time: a slow database is not asked more. */
-    private ReplyEffect<ClusterEvent, ClusterState> askJournal() {
-        askJournalAfter(JOURNAL_PATIENCE);
-        var self = context.getSelf();
-        var life = lives;
-        var written = lastSequenceNumber(context);
-        surroundings.journal().ask(persistenceId().id(), last -> self.tell(new JournalAnswered(last, written, life)));
-        return Effect().noReply();
-    }
-
     /**
      * Of two copies of this actor the journal lets one persist, and the other learns of it when it wants to persist as well. One that
      * thinks it has nothing to say would never learn of it, and wait for ever for what the other has ended. Not knowing is not being
      * behind. Nothing of our own is under way here, for a message waits until what is being persisted is.
      */
-    private ReplyEffect<ClusterEvent, ClusterState> onJournalAnswered(OptionalLong last, long written) {
+    private ReplyEffect<ClusterEvent, ClusterState> onJournalAnswered(JournalCheck.Head head) {
         var ours = lastSequenceNumber(context);
-        if (last.isPresent() && (last.getAsLong() > ours || last.getAsLong() < written)) {
-            throw new BehindTheJournalException(name, ours, last.getAsLong());
+        if (head.last() > ours || head.last() < head.written()) {
+            throw new BehindTheJournalException(name, ours, head.last());
         }
-        last.ifPresent(_ -> deciderKey.ifPresent(DeciderKey::journalChecked));
-        askJournalAfter(ASK_JOURNAL_EVERY);
+        deciderKey.ifPresent(DeciderKey::journalChecked);
         return Effect().noReply();
     }
 
@@ -524,6 +551,9 @@ public final class ClusterActor
 
     private ReplyEffect<ClusterEvent, ClusterState> onKey(ClusterState state, LeaderKey key) {
         seen = seen.keySeen(key, clock.instant());
+        surroundings
+                .connector()
+                .prefer(name, key instanceof LeaderKey.Absent && state.leader().isPresent());
         return react(state);
     }
 
@@ -552,6 +582,7 @@ public final class ClusterActor
                     .persist(List.<ClusterEvent>of(correction.get()))
                     .thenRun((ClusterState next) -> {
                         jump(correction.get().by());
+                        skipCalendarToNow(next);
                         onPersisted(List.of(correction.get()));
                     })
                     .thenNoReply();
@@ -566,6 +597,10 @@ public final class ClusterActor
             if (!allWell) {
                 Deposed.toBeFenced(state, seen).forEach(id -> crew.fenceDeposed(id, clock.instant()));
             }
+            if (allWell && reaction.needs().isEmpty() && beginsToIdle(state, now)) {
+                timers.cancel(Tick.TICK);
+                return Effect().noReply();
+            }
             var every = allWell ? TICK_IN_PEACE : TICK_EVERY;
             if (!every.equals(tickEvery)) {
                 tick(every);
@@ -578,6 +613,18 @@ public final class ClusterActor
                 .persist(reaction.events())
                 .thenRun((ClusterState next) -> onPersisted(reaction.events()))
                 .thenNoReply();
+    }
+
+    /** If so, this turn must touch nothing more of what it has lent. */
+    private boolean beginsToIdle(ClusterState state, java.time.Instant now) {
+        var decision = DecisionContext.preview(state, seen, now);
+        return crew.isIdle(state)
+                && courier.isIdle()
+                && Idleness.until(decision, RunningOperations.in(decision), calendar)
+                        .map(until -> new IdleWatch.Loan(
+                                state, lastSequenceNumber(context), until, clock, clockWatch, stall, deciderKey))
+                        .filter(loan -> idle.begin(loan, seen, heard))
+                        .isPresent();
     }
 
     private ReplyEffect<ClusterEvent, ClusterState> advanceEtcdMove(ClusterState state, java.time.Instant now) {
@@ -610,7 +657,7 @@ public final class ClusterActor
         } else if (deciderKey.isEmpty()) {
             deciderKey = surroundings
                     .deciderKeys()
-                    .map(etcd -> new DeciderKey(etcd, state, surroundings.ticker(), inActor()));
+                    .map(etcd -> new DeciderKey(etcd, state, surroundings.ticker(), inActorUnlessIdle()));
         }
         return deciderKey;
     }
@@ -656,6 +703,7 @@ public final class ClusterActor
             events.forEach(this::tell);
         }
         stall.wrote(clock.instant());
+        journalCheck.wrote(lastSequenceNumber(context));
         context.getSelf().tell(new CaughtUp(lastSequenceNumber(context)));
     }
 
@@ -705,7 +753,10 @@ public final class ClusterActor
     }
 
     /** Releasing the decider key lets the agents take over at once, also when the journal has failed. */
-    private void leaveEtcd() {
+    private void end() {
+        var _ = idle.end();
+        journalCheck.stop();
+        surroundings.connector().prefer(name, false);
         deciderKey.ifPresent(DeciderKey::release);
         deciderKey = Optional.empty();
         closeWatch();
@@ -716,7 +767,7 @@ public final class ClusterActor
         watch = Optional.empty();
     }
 
-    private ClusterView view(ClusterState state) {
+    private ClusterView view(ClusterState state, Observations seen) {
         var change = new ClusterCommand.Switchover(Optional.empty());
         var refusal = deciderKey.flatMap(key -> key.refusal(state, lastSequenceNumber(context), seen, change));
         return new ClusterView(

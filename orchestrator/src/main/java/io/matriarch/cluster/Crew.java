@@ -13,9 +13,9 @@ import io.matriarch.cluster.internal.upgrade.UpgradeRelay;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.node.NodeConnector.FenceOutcome;
-import io.matriarch.node.NodeNews;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.node.NodeSupervisor;
+import io.matriarch.node.internal.NewsListener;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.ToAgent;
@@ -40,7 +40,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +59,7 @@ final class Crew {
 
     private final ActorContext<ClusterActor.Message> context;
     private final Surroundings surroundings;
-    private final Consumer<NodeNews> ear;
+    private final NewsListener ear;
     private final TreeMap<InstanceId, ActorRef<NodeSupervisor.Command>> supervisors = new TreeMap<>();
     private final Map<InstanceId, NodeProfile> profiles = new TreeMap<>();
     private final Map<InstanceId, Assignment> assignments = new TreeMap<>();
@@ -79,7 +78,7 @@ final class Crew {
     private @Nullable ClusterState directed;
     private int spawned;
 
-    Crew(ActorContext<ClusterActor.Message> context, Surroundings surroundings, Consumer<NodeNews> ear) {
+    Crew(ActorContext<ClusterActor.Message> context, Surroundings surroundings, NewsListener ear) {
         this.context = context;
         this.surroundings = surroundings;
         this.ear = ear;
@@ -275,7 +274,7 @@ final class Crew {
     private void enlist(NodeProfile profile) {
         var id = profile.instance();
         spawned++;
-        var behavior = NodeSupervisor.create(
+        var behavior = NodeSupervisor.reportingTo(
                 profile, surroundings.connector(), surroundings.chances().apply(id), ear);
         var supervisor = context.spawn(behavior, "node-%d-%d".formatted(id.seq(), spawned));
         context.watchWith(supervisor, new ClusterActor.SupervisorEnded(id, supervisor));
@@ -384,5 +383,11 @@ final class Crew {
 
     private void tell(InstanceId id, NodeSupervisor.Command command) {
         Objects.requireNonNull(supervisors.get(id)).tell(command);
+    }
+
+    /** Whether the supervisors have been told all that follows from {@code state}. */
+    @SuppressWarnings("ReferenceEquality") // as in direct
+    boolean isIdle(ClusterState state) {
+        return state == directed && fencing.isEmpty();
     }
 }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The cluster actor's hold on the decider key (docs/orchestrators.md): it imports what agents have decided, acquires the key, and stores
  * each new state in etcd. The lease is renewed only when the actor calls {@link #advance}, so it expires while the actor waits for its
- * journal. Part of the actor: not to be touched from anywhere else. Times are monotonic nanoseconds.
+ * journal. Only the actor uses it, or {@link IdleWatch} in its place. Times are monotonic nanoseconds.
  */
 final class DeciderKey {
 
@@ -350,6 +350,11 @@ final class DeciderKey {
 
     private boolean isConfirmed(ClusterState state) {
         return isHeld() && !isOlder(lease.orElseThrow().renewedAt(), ttl(state));
+    }
+
+    /** Whether only renewals are left to do. */
+    boolean isIdle(ClusterState state, long sequence) {
+        return isConfirmed(state) && isStored(sequence) && pauses.isEmpty() && page.isEmpty();
     }
 
     /** Gives the key up, if it is held. */

@@ -2,6 +2,7 @@ package io.matriarch.node;
 
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -32,6 +33,9 @@ public interface NodeConnector {
      * @param listener hears exactly one outcome
      */
     void fence(NodeProfile profile, Consumer<FenceOutcome> listener);
+
+    /** Whether the links of a cluster go first while many wait to be opened. */
+    default void prefer(ClusterName cluster, boolean preferred) {}
 
     /** A channel to an agent. */
     interface Link {

@@ -13,6 +13,8 @@ import io.matriarch.node.NodeConnector.FenceOutcome;
 import io.matriarch.node.NodeConnector.Link;
 import io.matriarch.node.NodeConnector.LinkEvent;
 import io.matriarch.node.NodeConnector.Reach;
+import io.matriarch.node.internal.LinkInbox;
+import io.matriarch.node.internal.NewsListener;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.DriftReport;
@@ -46,7 +48,8 @@ import org.slf4j.LoggerFactory;
  * the parent what it hears. It remembers wishes only; after a restart of the orchestrator the parent wishes anew.
  *
  * <p>The assignment is said again every {@link #SAID_AGAIN} as well: what was sent over a link that has been given up may come
- * out of a network that heals after what was said over the next one, and the agent cannot tell which is the newer.
+ * out of a network that heals after what was said over the next one, and the agent cannot tell which is the newer. The agent also needs
+ * that to count its assignment as current.
  *
  * <p>When an attached agent is silent for most of {@link Timings#silence()}, it is asked for a report and its host is probed. If the host
  * does not answer, the link is given up at once. If it does, the agent is only slow: the parent hears nothing of it for several seconds.
@@ -122,13 +125,18 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     /** @param silence the number of the silence in which the probe began */
     private record Probed(long silence, boolean hostAnswers) implements Command {}
 
+    /** The deadline for the next report has passed. */
+    private record Late(long silence) implements Command {}
+
     private record FenceSaid(FenceOutcome outcome) implements Command {}
 
     private enum Tick implements Command {
-        /** Nothing was heard for a while: ask the agent, and probe its host. */
+        /** Still nothing was heard: ask the agent again, and probe its host. */
         QUIET,
         /** The new link has not reached the silent agent either. */
         SILENT,
+        /** The connection attempt has itself been a pause. */
+        UNANSWERED,
         /** The back-off is over. */
         REOPEN,
         /** Time to say the assignment again. */
@@ -155,6 +163,9 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     /** One step of an attachment, such as an upload over a slow line, may take this long without a sign of progress. */
     private static final Duration CONNECTOR_PATIENCE = Duration.ofMinutes(2);
 
+    /** Linux gives up on a neighbor that does not answer ARP after 3 s. */
+    private static final Duration SLOW_ATTEMPT = Duration.ofSeconds(2);
+
     private static final Duration SAID_AGAIN = Duration.ofSeconds(15);
 
     /** Not the context's, which looks for the name of its class anew for each actor. */
@@ -170,7 +181,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     private final TimerScheduler<Command> timers;
     private final NodeConnector connector;
     private final RandomGenerator random;
-    private final Consumer<NodeNews> parent;
+    private final NewsListener parent;
     private final SequencedMap<OperationId, Perform> works = new LinkedHashMap<>();
 
     /** Cancellations that came while there was no link. */
@@ -193,6 +204,12 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     private Duration silentFor = Duration.ZERO;
 
     private boolean reported;
+    private boolean hasWaitedForHost;
+
+    private LinkInbox inbox = new LinkInbox(_ -> false, _ -> {});
+
+    /** Also read on the link's thread. */
+    private volatile Duration lateReport;
 
     private State state = new State.BackingOff();
 
@@ -202,10 +219,11 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             NodeProfile profile,
             NodeConnector connector,
             RandomGenerator random,
-            Consumer<NodeNews> parent) {
+            NewsListener parent) {
         super(context);
         this.timers = timers;
         this.profile = profile;
+        this.lateReport = Timings.of(profile.settings()).lateReport();
         this.connector = connector;
         this.random = random;
         this.parent = parent;
@@ -219,6 +237,12 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
      */
     public static Behavior<Command> create(
             NodeProfile profile, NodeConnector connector, RandomGenerator random, Consumer<NodeNews> parent) {
+        return reportingTo(profile, connector, random, parent::accept);
+    }
+
+    /** The same for a parent that takes heartbeats directly. */
+    public static Behavior<Command> reportingTo(
+            NodeProfile profile, NodeConnector connector, RandomGenerator random, NewsListener parent) {
         Map<String, String> mdc = new TreeMap<>();
         mdc.put("cluster", profile.instance().cluster().value());
         mdc.put("node", profile.instance().value());
@@ -277,6 +301,13 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             case LinkSaid(var life, var event) -> {
                 if (isOfThisLife(life)) {
                     onLinkEvent(event);
+                    inbox.handled();
+                }
+            }
+            case Late(var silence) -> {
+                if (silence == silences && state instanceof State.Attached) {
+                    silentFor = lateReport;
+                    onQuiet();
                 }
             }
             case Tick tick -> onTick(tick);
@@ -308,6 +339,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             works.clear();
         }
         profile = changed;
+        lateReport = timings().lateReport();
         switch (state) {
             case State.Attached attached when !moved -> attached.link().configure(profile);
             case State.Attached _ -> reopen();
@@ -416,7 +448,11 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     private void onLost(Reach reach, String why) {
         closeLink();
-        backoff = backoff.afterFailure();
+        // A host that is down is found as soon as it has booted.
+        backoff = (hasWaitedForHost && reach == Reach.HOST_UNREACHABLE && state instanceof State.Connecting
+                        ? Backoff.NONE
+                        : backoff)
+                .afterFailure();
         var delay = backoff.delay(random);
         state = new State.BackingOff();
         timers.startSingleTimer(HEARTBEAT, Tick.REOPEN, delay);
@@ -444,12 +480,14 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
                         "reconnecting");
             case STALLED ->
                 onLost(Reach.HOST_UNREACHABLE, "the connection attempt has made no progress for " + CONNECTOR_PATIENCE);
+            case UNANSWERED -> hasWaitedForHost = true;
             case REOPEN -> open();
             case AGAIN -> sayAgain();
         }
     }
 
     private void onQuiet() {
+        parent.heartbeatMissed(instance());
         // The new link is opened ahead of time, so that a stopped agent is replaced before the lease of its server
         // expires.
         var left = patience().minus(silentFor);
@@ -484,8 +522,14 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         var life = lives;
         var self = getContext().getSelf();
         LOG.debug("connecting to {} at {}", instance(), profile.address());
-        var link = opening.apply(profile, event -> self.tell(new LinkSaid(life, event)));
+        var instance = instance();
+        inbox = new LinkInbox(
+                report -> parent.takesHeartbeat(new NodeNews.Reported(instance, report)),
+                event -> self.tell(new LinkSaid(life, event)));
+        var link = opening.apply(profile, inbox);
         state = new State.Connecting(life, link, profile);
+        hasWaitedForHost = false;
+        timers.startSingleTimer(Tick.UNANSWERED, Tick.UNANSWERED, SLOW_ATTEMPT);
         watchConnector();
     }
 
@@ -495,6 +539,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     }
 
     private void closeLink() {
+        inbox.close();
         timers.cancel(HEARTBEAT);
         timers.cancel(SILENT);
         drifts.giveUp();
@@ -515,9 +560,10 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     private void watchAgent() {
         if (state instanceof State.Attached) {
-            silences++;
-            silentFor = Duration.ZERO;
-            awaitAgent(untilAsked());
+            var late = new Late(++silences);
+            var context = getContext();
+            timers.cancel(HEARTBEAT);
+            inbox.await(() -> context.scheduleOnce(lateReport, context.getSelf(), late));
         }
     }
 
@@ -561,10 +607,5 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         return assignment.filter(Assignment.Lead.class::isInstance).isPresent()
                 ? tolerance.minusMillis(tolerance.toMillis() / 6)
                 : tolerance;
-    }
-
-    /** Longer than an agent that has nothing new to say lets pass: who works as he should is not asked. */
-    private Duration untilAsked() {
-        return Duration.ofMillis(timings().silence().toMillis() * 3 / 4);
     }
 }

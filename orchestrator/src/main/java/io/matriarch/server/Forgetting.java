@@ -33,6 +33,10 @@ final class Forgetting implements AutoCloseable {
 
     private final UnusedSecrets unused;
     private final ClusterGateway clusters;
+
+    /** May answer from a cache, so it only says whether there is work. */
+    private final ClusterGateway changed;
+
     private final EventLog log;
     private final SecretStore secrets;
     private final Pause pause;
@@ -41,8 +45,10 @@ final class Forgetting implements AutoCloseable {
     /** How far the journal was then of each that is gone. */
     private final Map<ClusterName, Long> seenTo = new TreeMap<>();
 
-    private Forgetting(ClusterGateway clusters, EventLog log, SecretStore secrets, Pause pause) {
+    private Forgetting(
+            ClusterGateway clusters, ClusterGateway changed, EventLog log, SecretStore secrets, Pause pause) {
         this.clusters = clusters;
+        this.changed = changed;
         this.log = log;
         this.secrets = secrets;
         this.pause = pause;
@@ -50,8 +56,9 @@ final class Forgetting implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("forgetting").unstarted(this::run);
     }
 
-    static Forgetting begin(ClusterGateway clusters, EventLog log, SecretStore secrets, Pause pause) {
-        var forgetting = new Forgetting(clusters, log, secrets, pause);
+    static Forgetting begin(
+            ClusterGateway clusters, ClusterGateway changed, EventLog log, SecretStore secrets, Pause pause) {
+        var forgetting = new Forgetting(clusters, changed, log, secrets, pause);
         forgetting.thread.start();
         return forgetting;
     }
@@ -70,7 +77,7 @@ final class Forgetting implements AutoCloseable {
     private void look(boolean sweep) throws InterruptedException {
         try {
             var states = new TreeMap<ClusterName, ClusterState>();
-            for (var asked : answer(clusters.each()).entrySet()) {
+            for (var asked : answer((sweep ? clusters : changed).each()).entrySet()) {
                 answer(asked.getValue())
                         .ifPresentOrElse(view -> states.put(asked.getKey(), view.state()), () -> seeTo(asked.getKey()));
             }

@@ -10,6 +10,7 @@ import akka.cluster.typed.Cluster;
 import akka.remote.RemoteTransportException;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.Surroundings;
 import io.matriarch.cluster.sharding.ShardedClusters;
 import io.matriarch.dcs.internal.EtcdChanges;
@@ -157,6 +158,7 @@ public final class Orchestrator implements AutoCloseable {
                 Optional.of(leaders),
                 new HandoverSteps(hosts, leaders, secrets, blocking));
         var clusters = ShardedClusters.start(system, surroundings, eventLog::clusters, blocking);
+        var changed = clusters.askingOnlyChanged(eventLog::heads, SignpostKeeper::mayBeOutdated);
         var http = await(
                 HttpApi.start(
                         system,
@@ -178,20 +180,21 @@ public final class Orchestrator implements AutoCloseable {
                                         hosts, leaders, settings.installation().etcd(), blocking),
                                 Optional.of(connector.repositoryHosts()),
                                 Optional.of(etcdChanges),
-                                Optional.of(coordinateHosts(clusters, connector, etcds, eventLog, system)))),
+                                Optional.of(coordinateHosts(clusters, changed, connector, etcds, eventLog, system)))),
                 "the HTTP API cannot listen on %s:%d"
                         .formatted(settings.http().host(), settings.http().port()));
         parts.push(() -> await(http.stop(), "the HTTP API did not stop"));
         http.export(webhooks);
         address = http.address();
         becomeReady(clusters, blocking);
-        keep(signposts(settings, clusters, eventLog, system));
-        keep(Forgetting.begin(clusters, eventLog, secrets, Pause.real()));
+        keep(signposts(settings, changed, eventLog, system));
+        keep(Forgetting.begin(clusters, changed, eventLog, secrets, Pause.real()));
         keep(WarmUp.begin(Pause.real()));
     }
 
     private HostAccess coordinateHosts(
-            ShardedClusters clusters,
+            ClusterGateway clusters,
+            ClusterGateway changed,
             SshConnector connector,
             EtcdSettings etcds,
             JdbcEventLog eventLog,
@@ -203,6 +206,7 @@ public final class Orchestrator implements AutoCloseable {
         var access = new HostAccess(connector.hostPrograms(), voters, new Semaphore(0));
         keep(new HostCoordinator(
                 clusters,
+                changed,
                 access,
                 () -> ready.get() && isOldest(Cluster.get(system)),
                 eventLog::end,
@@ -219,7 +223,7 @@ public final class Orchestrator implements AutoCloseable {
     }
 
     private SignpostKeeper signposts(
-            OrchestratorSettings settings, ShardedClusters clusters, JdbcEventLog eventLog, ActorSystem<Void> system) {
+            OrchestratorSettings settings, ClusterGateway clusters, JdbcEventLog eventLog, ActorSystem<Void> system) {
         return SignpostKeeper.start(
                 clusters,
                 settings.targets().resolve("pgsql"),

@@ -154,7 +154,7 @@ public final class SignpostKeeper implements AutoCloseable {
     }
 
     /** An old journal names a former primary. Whether it is old shows only once an agent has reported. */
-    static boolean mayBeOutdated(ClusterView view) {
+    public static boolean mayBeOutdated(ClusterView view) {
         var states = view.rows().stream().map(ClusterView.Row::state).distinct().toList();
         return view.state().isOutdated()
                 || states.contains("unmanaged")

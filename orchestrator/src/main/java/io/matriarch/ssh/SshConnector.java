@@ -59,6 +59,8 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
 
     private final ConnectQueue retries = new ConnectQueue(CONNECTS_AT_ONCE, LONGEST_TURN, threads);
 
+    private final Set<ClusterName> preferred = ConcurrentHashMap.newKeySet();
+
     /** Instances whose last attempt has not reached the agent. */
     private final Set<InstanceId> attempted = ConcurrentHashMap.newKeySet();
 
@@ -148,6 +150,15 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
         }
     }
 
+    @Override
+    public void prefer(ClusterName cluster, boolean goesFirst) {
+        if (goesFirst) {
+            preferred.add(cluster);
+        } else {
+            preferred.remove(cluster);
+        }
+    }
+
     /** Ends every link and every thread. Agents and PostgreSQL run on. */
     @Override
     public void close() {
@@ -155,7 +166,10 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
     }
 
     ConnectQueue.Place awaitTurn(InstanceId instance) throws InterruptedException {
-        return (attempted.add(instance) ? firstAttempts : retries).enter();
+        // The retries of a lost site would starve all others.
+        return attempted.add(instance)
+                ? firstAttempts.enter(() -> preferred.contains(instance.cluster()))
+                : retries.enter(() -> false);
     }
 
     void noteAttached(InstanceId instance) {

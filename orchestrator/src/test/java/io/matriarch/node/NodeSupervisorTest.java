@@ -81,6 +81,19 @@ class NodeSupervisorTest {
 
     /** An older link may still deliver an older assignment, after the newer one was said over this link. */
     @Test
+    void addsNoLongerPauseToAttemptsThatHaveWaitedForTheHost() {
+        for (var attempt = 1; attempt <= 5; attempt++) {
+            link(attempt).progress("connecting");
+            parent.expectMessage(new NodeNews.Progress(INSTANCE, "connecting"));
+            time.timePasses(Duration.ofSeconds(3));
+            link(attempt).lose(Reach.HOST_UNREACHABLE);
+            parent.receiveMessage();
+            time.timePasses(Duration.ofMillis(100));
+        }
+        attached(6);
+    }
+
+    @Test
     void saysTheAssignmentAgainFromTimeToTime() {
         supervisor.tell(new NodeSupervisor.Assign(REST));
         attached(1);

@@ -52,7 +52,7 @@ class ForgettingTest {
         List.of(GONE, DATA_LEFT, THERE).forEach(this::register);
         remove(GONE, true);
         remove(DATA_LEFT, false);
-        try (var _ = Forgetting.begin(clusters, clusters, secrets, _ -> looks.acquire())) {
+        try (var _ = Forgetting.begin(clusters, clusters, clusters, secrets, _ -> looks.acquire())) {
             looks.release();
             Eventually.within(LIMIT, () -> !isKept(GONE));
             assertThat(isKept(DATA_LEFT)).isTrue();

@@ -3,9 +3,11 @@ package io.matriarch.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.testing.Eventually;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
@@ -25,8 +27,8 @@ class ConnectQueueTest {
     @Test
     void letsTheNextConnectWhenOneIsDone() throws Exception {
         var queue = new ConnectQueue(1, Duration.ofHours(1), threads);
-        var first = queue.enter();
-        var second = threads.submit(queue::enter);
+        var first = queue.enter(() -> false);
+        var second = threads.submit(() -> queue.enter(() -> false));
         assertThatThrownBy(() -> second.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
 
         first.close();
@@ -37,8 +39,24 @@ class ConnectQueueTest {
     @Test
     void doesNotWaitForAHostThatDoesNotAnswer() throws Exception {
         var queue = new ConnectQueue(1, Duration.ofMillis(50), threads);
-        var _ = queue.enter();
+        var _ = queue.enter(() -> false);
 
-        assertThat(threads.submit(queue::enter)).succeedsWithin(LIMIT);
+        assertThat(threads.submit(() -> queue.enter(() -> false))).succeedsWithin(LIMIT);
+    }
+
+    @Test
+    void letsAClusterWithoutAPrimaryPassThoseThatWait() throws Exception {
+        var queue = new ConnectQueue(1, Duration.ofHours(1), threads);
+        var first = queue.enter(() -> false);
+        var healthy = threads.submit(() -> queue.enter(() -> false));
+        assertThatThrownBy(() -> healthy.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        var troubled = new FutureTask<>(() -> queue.enter(() -> true));
+        var thread = Thread.startVirtualThread(troubled);
+        Eventually.within(LIMIT, () -> thread.getState() == Thread.State.WAITING);
+
+        first.close();
+
+        assertThat(troubled).succeedsWithin(LIMIT);
+        assertThat(healthy).isNotDone();
     }
 }

@@ -10,6 +10,7 @@ import akka.persistence.query.Offset;
 import akka.persistence.query.PersistenceQuery;
 import akka.stream.javadsl.Sink;
 import io.matriarch.persistence.audit.EventLog.Entry;
+import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.audit.UnreadableEventException;
 import io.matriarch.persistence.audit.Verification;
 import io.matriarch.persistence.journal.JdbcJournalHead;
@@ -178,6 +179,8 @@ abstract class JournalContract {
             journal.record(journal.cluster(OTHER), STORY.subList(0, 1));
             head.ask(PersistenceIds.of(CLUSTER), answers::add);
             head.ask(PersistenceIds.of(OTHER), answers::add);
+            assertThat(new JdbcEventLog(journal.database.dataSource()).heads())
+                    .isEqualTo(Map.of(CLUSTER, (long) STORY.size(), OTHER, 1L));
         }
         head.ask(PersistenceIds.of(CLUSTER), answers::add);
         assertThat(answers)

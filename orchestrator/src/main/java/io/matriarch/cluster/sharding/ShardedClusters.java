@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -84,12 +85,13 @@ public final class ShardedClusters implements ClusterGateway {
                     .thenAccept(answer);
         };
         sharding.init(Entity.of(
-                CLUSTERS,
-                entity -> ClusterActor.create(
-                        new ClusterName(entity.getEntityId()),
-                        PersistenceId.of(entity.getEntityTypeKey().name(), entity.getEntityId()),
-                        surroundings,
-                        others)));
+                        CLUSTERS,
+                        entity -> ClusterActor.create(
+                                new ClusterName(entity.getEntityId()),
+                                PersistenceId.of(entity.getEntityTypeKey().name(), entity.getEntityId()),
+                                surroundings,
+                                others))
+                .withAllocationStrategy(new InterleavedShards()));
         var clusters = new ShardedClusters(
                 sharding, EntityRequests.start(system, surroundings.ticker()), journalled, blocking);
         gateway.complete(clusters);
@@ -156,7 +158,7 @@ public final class ShardedClusters implements ClusterGateway {
                 .thenApply(view -> Optional.of(view).filter(ShardedClusters::isOurs));
     }
 
-    private static boolean isOurs(ClusterView view) {
+    static boolean isOurs(ClusterView view) {
         return view.state().lifecycle() == Lifecycle.MANAGED || view.state().lifecycle() == Lifecycle.LEAVING;
     }
 
@@ -186,6 +188,16 @@ public final class ShardedClusters implements ClusterGateway {
             names.forEach(name -> each.put(name, look(name)));
             return each;
         });
+    }
+
+    /** For background work: see {@link ChangedClusters}. {@code heads} reads the last sequence number of each cluster from the database. */
+    public ClusterGateway askingOnlyChanged(
+            Supplier<SortedMap<ClusterName, Long>> heads, Predicate<ClusterView> isProvisional) {
+        return new ChangedClusters(
+                this,
+                name -> requests.view(entity(name)),
+                () -> CompletableFuture.supplyAsync(heads, blocking),
+                isProvisional);
     }
 
     private CompletionStage<SortedSet<ClusterName>> known() {

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +40,11 @@ public final class JdbcEventLog implements EventLog {
     /** With "greater than", H2 steps through all equal keys. */
     private static final String NEXT_ID_IN_H2 =
             "SELECT \"persistence_id\" FROM \"event_journal\" WHERE \"persistence_id\" >= ? ORDER BY \"persistence_id\", \"sequence_number\" LIMIT 1";
+
+    private static final String HEADS = """
+            SELECT id, (SELECT "sequence_number" FROM "event_journal" WHERE "persistence_id" = id
+                        ORDER BY "persistence_id" DESC, "sequence_number" DESC LIMIT 1)
+            FROM unnest(CAST(? AS varchar ARRAY)) ids (id)""";
 
     private static final String END = "SELECT max(\"ordering\") FROM \"event_journal\"";
 
@@ -62,19 +69,37 @@ public final class JdbcEventLog implements EventLog {
 
     @Override
     public SortedSet<ClusterName> clusters() {
-        return transactions
-                .run(
-                        "read the clusters of the journal",
-                        connection -> connection
-                                        .getMetaData()
-                                        .getDatabaseProductName()
-                                        .equals("H2")
-                                ? idsInH2(connection)
-                                : idsInPostgresql(connection))
-                .stream()
-                .filter(id -> id.startsWith(PersistenceIds.CLUSTER_PREFIX))
+        return transactions.run("read the clusters of the journal", JdbcEventLog::clusterIds).stream()
                 .map(PersistenceIds::cluster)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The last sequence number of each cluster. */
+    public SortedMap<ClusterName, Long> heads() {
+        return transactions.run("read the last sequence numbers", connection -> {
+            var heads = new TreeMap<ClusterName, Long>();
+            try (var statement = connection.prepareStatement(HEADS)) {
+                statement.setArray(
+                        1,
+                        connection.createArrayOf(
+                                "varchar", clusterIds(connection).toArray()));
+                try (var rows = statement.executeQuery()) {
+                    while (rows.next()) {
+                        heads.put(PersistenceIds.cluster(rows.getString(1)), rows.getLong(2));
+                    }
+                }
+            }
+            return heads;
+        });
+    }
+
+    private static List<String> clusterIds(Connection connection) throws SQLException {
+        var ids = connection.getMetaData().getDatabaseProductName().equals("H2")
+                ? idsInH2(connection)
+                : idsInPostgresql(connection);
+        return ids.stream()
+                .filter(id -> id.startsWith(PersistenceIds.CLUSTER_PREFIX))
+                .toList();
     }
 
     private static List<String> idsInH2(Connection connection) throws SQLException {

@@ -14,6 +14,7 @@ import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.time.Chance;
 import io.matriarch.simulator.time.VirtualTime;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,7 @@ public final class AkkaRuntime implements AutoCloseable {
     private long secondBeganNanos;
     private int happened;
     private boolean paused;
+    private final ArrayDeque<Runnable> held = new ArrayDeque<>();
 
     private AkkaRuntime() {
         var bootstrap = BootstrapSetup.create().withConfig(config()).withDefaultExecutionContext(ready);
@@ -76,6 +78,7 @@ public final class AkkaRuntime implements AutoCloseable {
     /** Begins a trial, on the calling thread: time is 0, nothing is scheduled, and Akka draws from {@code seed}. */
     public void begin(long seed) {
         paused = false;
+        held.clear();
         time.reset();
         secondBeganNanos = 0;
         happened = 0;
@@ -125,6 +128,18 @@ public final class AkkaRuntime implements AutoCloseable {
     /** While paused no actor runs: messages and expired timers wait, and virtual time goes on. */
     public void pause(boolean on) {
         paused = on;
+        while (!paused && !held.isEmpty()) {
+            held.remove().run();
+        }
+    }
+
+    /** Runs work of an orchestrator's other threads: at once, or in its order at the end of a pause. */
+    public void whenRunning(Runnable work) {
+        if (paused) {
+            held.add(work);
+        } else {
+            work.run();
+        }
     }
 
     /** Lets everybody take turns until nobody has anything to do; no time passes. */

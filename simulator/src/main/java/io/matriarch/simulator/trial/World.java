@@ -204,7 +204,7 @@ final class World {
         handovers.put(number, handover);
         InstantSource clock = () -> time.instant().plusNanos(clockOffsetNanos);
         return new Surroundings(
-                connector,
+                connector.listeningOn(runtime::whenRunning),
                 etcd.watch(place),
                 orchestrators.journalHead(),
                 clock,

@@ -13,11 +13,14 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.spec.BackupSchedule;
+import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Starts backups and drills when they are due. It lives as long as one orchestrator's actor: a time without one is skipped.
@@ -99,5 +102,23 @@ public record BackupCalendar(Instant backupsAt, Instant orderedAt, Instant drill
             case Decision.Refused(var refusal) ->
                 List.of(new CommandRefused("scheduled drill", refusal.code(), refusal.sentence(), now));
         };
+    }
+
+    /** The times from which {@link #advance} can order something although nothing else has changed. What was refused is due at once. */
+    public Stream<Instant> deadlines(DecisionContext context) {
+        var state = context.state();
+        var now = context.now();
+        if (backup(context).isPresent() || drill(context).isPresent()) {
+            return Stream.of(now);
+        }
+        var pauses = Stream.concat(
+                state.leader().stream().map(leader -> leader.since().plus(BackupTimes.SETTLED)),
+                Stream.of(orderedAt.plus(REPORTED), orderedAt.plus(BackupTimes.AGAIN)));
+        var crontab = Stream.concat(
+                state.settings().around().backups().flatMap(BackupSpec::schedule).stream()
+                        .flatMap(schedule -> schedule.entries().stream())
+                        .map(BackupSchedule.Entry::times),
+                new DrillHistory(state).declared().schedule().stream());
+        return Stream.concat(pauses.filter(now::isBefore), crontab.flatMap(times -> Crontab.next(times, now).stream()));
     }
 }

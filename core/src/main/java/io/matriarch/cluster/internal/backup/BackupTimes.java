@@ -25,7 +25,7 @@ final class BackupTimes {
     static final Duration SETTLED = Duration.ofSeconds(30);
 
     /** When it came to nothing. */
-    private static final Duration AGAIN = Duration.ofHours(1);
+    static final Duration AGAIN = Duration.ofHours(1);
 
     private BackupTimes() {}
 

@@ -83,4 +83,9 @@ public final class SiteCourier {
                     }
                 }));
     }
+
+    /** Whether it has nothing to send or to repeat. */
+    public boolean isIdle() {
+        return message.isEmpty() || answer.isPresent();
+    }
 }

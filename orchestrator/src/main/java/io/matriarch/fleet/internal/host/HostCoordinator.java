@@ -32,6 +32,10 @@ public final class HostCoordinator implements AutoCloseable {
     private static final int AT_ONCE = 32;
 
     private final ClusterGateway clusters;
+
+    /** May answer from a cache, so it only says whether there is work. */
+    private final ClusterGateway changed;
+
     private final HostAccess access;
     private final InstantSource clock;
     private final Thread thread;
@@ -39,11 +43,13 @@ public final class HostCoordinator implements AutoCloseable {
     /** @param journalEnd while it is the same and no host is busy, the clusters are not asked */
     public HostCoordinator(
             ClusterGateway clusters,
+            ClusterGateway changed,
             HostAccess access,
             BooleanSupplier isInCharge,
             Supplier<?> journalEnd,
             InstantSource clock) {
         this.clusters = clusters;
+        this.changed = changed;
         this.access = access;
         this.clock = clock;
         thread = Thread.ofVirtual().name("hosts").start(() -> run(isInCharge, journalEnd));
@@ -75,13 +81,11 @@ public final class HostCoordinator implements AutoCloseable {
 
     /** Returns whether any host is busy. Unless every cluster answers, nothing is known of the budgets, and nothing is done. */
     private boolean advance() {
-        var states = clusters.all().toCompletableFuture().join().stream()
-                .map(ClusterView::state)
-                .toList();
-        var hosts = FleetHost.of(states);
-        if (hosts.stream().noneMatch(FleetHost::isBusy)) {
+        if (FleetHost.of(states(changed)).stream().noneMatch(FleetHost::isBusy)) {
             return false;
         }
+        var states = states(clusters);
+        var hosts = FleetHost.of(states);
         var etcds = access.etcds().of(states);
         var waves = new Waves(hosts, etcds);
         waves.next(clock.instant()).stream()
@@ -154,5 +158,11 @@ public final class HostCoordinator implements AutoCloseable {
     @Override
     public void close() {
         thread.interrupt();
+    }
+
+    private static List<ClusterState> states(ClusterGateway gateway) {
+        return gateway.all().toCompletableFuture().join().stream()
+                .map(ClusterView::state)
+                .toList();
     }
 }

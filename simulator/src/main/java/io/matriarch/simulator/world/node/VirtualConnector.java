@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -39,6 +40,7 @@ public final class VirtualConnector implements NodeConnector {
     private final List<Session> sessions = new ArrayList<>();
     private boolean keepingAlive;
     private boolean gone;
+    private Executor threads = Runnable::run;
 
     /** @param nodes who has an address; absent when nobody */
     public VirtualConnector(
@@ -85,7 +87,12 @@ public final class VirtualConnector implements NodeConnector {
 
     @Override
     public Link reopen(NodeProfile profile, Duration patience, Consumer<LinkEvent> listener) {
-        var link = new VirtualLink(this, way, profile, way.time().nowNanos() + patience.toNanos(), listener);
+        var link = new VirtualLink(
+                this,
+                way,
+                profile,
+                way.time().nowNanos() + patience.toNanos(),
+                event -> threads.execute(() -> listener.accept(event)));
         if (!gone) {
             way.history().note(new Happening.LinkSought(way.orchestrator().name(), profile.instance()));
             links.removeIf(VirtualLink::isOver);
@@ -160,5 +167,11 @@ public final class VirtualConnector implements NodeConnector {
         if (keepingAlive) {
             way.time().after(KEEPALIVE, this::keepAlive);
         }
+    }
+
+    /** The listeners of links run there, so that they stand still with their orchestrator. */
+    public VirtualConnector listeningOn(Executor executor) {
+        threads = executor;
+        return this;
     }
 }

@@ -1,0 +1,159 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.clock.ClockWatch;
+import io.matriarch.cluster.internal.idle.Idleness;
+import io.matriarch.failover.Observations;
+import io.matriarch.failover.Timings;
+import io.matriarch.node.NodeNews;
+import io.matriarch.node.internal.NewsListener;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.InstanceId;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stands in for the actor of an {@link Idleness idle} cluster, on the threads of the links and without a timer. It notes reports without news,
+ * and with the leader's it renews the decider key. Anything else wakes the actor.
+ *
+ * <p>From {@link #begin} to {@link #end} the actor leaves its observations and its {@link Loan} alone, and this object's lock guards them.
+ */
+final class IdleWatch implements NewsListener {
+
+    /** @param until the cluster's nearest deadline */
+    record Loan(
+            ClusterState state,
+            long sequence,
+            Instant until,
+            SteadyClock clock,
+            ClockWatch clockWatch,
+            OwnStall stall,
+            Optional<DeciderKey> key) {
+
+        private boolean holdsKey() {
+            return key.map(held -> held.isIdle(state, sequence)).orElse(true);
+        }
+    }
+
+    private final ObjLongConsumer<NodeNews> actor;
+    private final Runnable wake;
+
+    /** Dropped when the actor is woken, so the decider key expires if it then does not run. */
+    private @Nullable Loan loan;
+
+    private @Nullable Observations seen;
+    private long sent;
+
+    /** An actor that is behind stamps a report late, so the observations do not show these. */
+    private final Set<InstanceId> late = new HashSet<>();
+
+    /** @param actor gets each news with its number */
+    IdleWatch(ObjLongConsumer<NodeNews> actor, Runnable wake) {
+        this.actor = actor;
+        this.wake = wake;
+    }
+
+    /**
+     * Takes over, unless news wait for the actor: a heartbeat would overtake them.
+     *
+     * @param heard the number of the last news that the actor has handled
+     */
+    synchronized boolean begin(Loan offered, Observations observations, long heard) {
+        late.retainAll(offered.state().instances().keySet());
+        if (heard != sent || !late.isEmpty() || !offered.holdsKey()) {
+            return false;
+        }
+        loan = offered;
+        seen = observations;
+        return true;
+    }
+
+    /** Gives the observations back, if it had taken over. */
+    synchronized Optional<Observations> end() {
+        var last = Optional.ofNullable(seen);
+        loan = null;
+        seen = null;
+        return last;
+    }
+
+    /** Lets the actor read what it has lent, or else its {@code own} observations. */
+    synchronized <T> T read(Observations own, Function<Observations, T> reader) {
+        return reader.apply(seen == null ? own : seen);
+    }
+
+    @Override
+    public synchronized void accept(NodeNews news) {
+        loan = null;
+        late.remove(news.instance());
+        actor.accept(news, ++sent);
+    }
+
+    @Override
+    public synchronized boolean takesHeartbeat(NodeNews.Reported reported) {
+        var lent = loan;
+        if (lent == null || seen == null || !Sightings.isRepeated(seen, reported)) {
+            return false;
+        }
+        var now = lent.clock().instant();
+        var id = reported.instance();
+        var next = Sightings.add(lent.state(), seen, reported, now);
+        var isLate = !seen.node(id)
+                .reportedAfter(now.minus(Timings.of(lent.state().settings()).lateReport()));
+        if (isLate || Idleness.figuresMatter(seen.node(id), next.node(id))) {
+            interrupt();
+            return false;
+        }
+        seen = next;
+        lent.stall().wrote(now);
+        if (lent.state().isLedBy(id)) {
+            keep(lent, DecisionContext.preview(lent.state(), next, now));
+        }
+        return true;
+    }
+
+    private void keep(Loan lent, DecisionContext context) {
+        if (context.now().isBefore(lent.until())
+                && lent.holdsKey()
+                && lent.clockWatch().correction(context, lent.clock().gap()).isEmpty()) {
+            lent.key().ifPresent(key -> key.advance(lent.state(), lent.sequence(), context.seen(), context.now()));
+        } else {
+            interrupt();
+        }
+    }
+
+    @Override
+    public synchronized void heartbeatMissed(InstanceId instance) {
+        late.add(instance);
+        interrupt();
+    }
+
+    /** Hands an answer of etcd to the decider key; false if the actor has to do that. */
+    synchronized boolean takesAnswer(Runnable step) {
+        var lent = loan;
+        if (lent == null) {
+            return false;
+        }
+        step.run();
+        if (!lent.holdsKey()) {
+            interrupt();
+        }
+        return true;
+    }
+
+    /** Whether the cluster is idle with that many events. */
+    synchronized boolean isIdleAt(long sequence) {
+        return loan != null && loan.sequence() == sequence;
+    }
+
+    private void interrupt() {
+        if (loan != null) {
+            loan = null;
+            wake.run();
+        }
+    }
+}

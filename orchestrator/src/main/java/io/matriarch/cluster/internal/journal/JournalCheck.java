@@ -1,0 +1,65 @@
+package io.matriarch.cluster.internal.journal;
+
+import akka.actor.Cancellable;
+import akka.actor.typed.ActorSystem;
+import io.matriarch.persistence.journal.JournalHead;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Asks for the last sequence number of one cluster, again and again, outside its actor. One question at a time: a slow database is not asked more. */
+public final class JournalCheck {
+
+    private static final Duration EVERY = Duration.ofSeconds(5);
+    /** A question that has not been answered by then never will be, or by a database that is busy enough. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /** @param written the actor's own number before the question */
+    public record Head(long last, long written) {}
+
+    private final ActorSystem<?> system;
+    private final JournalHead journal;
+    private final String persistenceId;
+    private final Consumer<Head> listener;
+    private volatile long written;
+    private Optional<Cancellable> timer = Optional.empty();
+    private boolean stopped;
+
+    /** @param listener is called from any thread, and not if the journal does not answer */
+    public JournalCheck(ActorSystem<?> system, JournalHead journal, String persistenceId, Consumer<Head> listener) {
+        this.system = system;
+        this.journal = journal;
+        this.persistenceId = persistenceId;
+        this.listener = listener;
+    }
+
+    public void start(long recovered) {
+        written = recovered;
+        askAfter(EVERY);
+    }
+
+    public void wrote(long sequence) {
+        written = sequence;
+    }
+
+    public synchronized void stop() {
+        stopped = true;
+        timer.ifPresent(Cancellable::cancel);
+    }
+
+    private synchronized void askAfter(Duration delay) {
+        if (!stopped) {
+            timer.ifPresent(Cancellable::cancel);
+            timer = Optional.of(system.scheduler().scheduleOnce(delay, this::ask, system.executionContext()));
+        }
+    }
+
+    private void ask() {
+        askAfter(PATIENCE);
+        var before = written;
+        journal.ask(persistenceId, last -> {
+            askAfter(EVERY);
+            last.ifPresent(number -> listener.accept(new Head(number, before)));
+        });
+    }
+}

@@ -1,0 +1,22 @@
+package io.matriarch.node.internal;
+
+import io.matriarch.node.NodeNews;
+import io.matriarch.protocol.id.InstanceId;
+import java.util.function.Consumer;
+
+/** The parent of a supervisor. */
+@FunctionalInterface
+public interface NewsListener extends Consumer<NodeNews> {
+
+    /**
+     * Offers a report on the link's thread, after all earlier news of that link have been passed on. Must not block or use a link.
+     *
+     * @return false if it has to go through the supervisor
+     */
+    default boolean takesHeartbeat(NodeNews.Reported reported) {
+        return false;
+    }
+
+    /** The agent's next report is late. */
+    default void heartbeatMissed(InstanceId instance) {}
+}
