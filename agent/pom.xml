@@ -136,6 +136,10 @@
                   <arg value="${project.basedir}/../scripts/native-watchdog"/>
                   <arg value="${project.build.outputDirectory}/io/matriarch/agent/deadman/watchdog"/>
                 </exec>
+                <exec executable="bash" failonerror="true">
+                  <arg value="${project.basedir}/../scripts/native-rewind-filter"/>
+                  <arg value="${project.build.outputDirectory}/io/matriarch/agent/postgres/internal/wal/rewind-filter.so"/>
+                </exec>
               </target>
             </configuration>
           </execution>

@@ -105,10 +105,11 @@ final class Rejoining {
         if (!isReadyFor(leader)) {
             return new Outcome.TimedOut(leader.instance() + " has not confirmed a checkpoint since its promotion");
         }
-        var kept = keepTail(diverged.forkedAt(), wal.history().current(), true);
+        var kept = keepTail(diverged.forkedAt(), wal.history().current(), true, Optional.of(diverged.ours()));
         if (!(kept instanceof Outcome.Done)) {
             return kept;
         }
+        comparison.reserveWal(leader);
         installation.configure(settings, new StartAs.RewindTarget());
         var outcome = rewindKeepingWal(diverged.forkedAt(), leader, settings, programs);
         if (!(outcome instanceof Outcome.Done)
@@ -140,13 +141,14 @@ final class Rejoining {
         var layout = new DataLayout(home.data(), files);
         var links = layout.foreignLinks();
         try (var common = new RewindWal(home.data(), aside, files, fork, control.segmentBytes())) {
-            if (control.checkpoint().isAtLeast(fork)) {
-                // A checkpoint after the divergence may have removed the WAL of the last one before it.
-                try (var history = comparison.historyOf(leader)) {
+            try (var history = comparison.historyOf(leader)) {
+                if (control.checkpoint().isAtLeast(fork)) {
+                    // A checkpoint after the divergence may have removed the WAL of the last one before it.
                     common.fetchOlder(history);
                 }
+                common.preserve();
+                common.reuse(history, control);
             }
-            common.preserve();
             // pg_rewind fails on a link where the source has a directory.
             for (var name : links.keySet()) {
                 Files.delete(home.data().resolve(name));
@@ -155,7 +157,8 @@ final class Rejoining {
             var outcome = rewind.from(
                     configuration.connectionTo(leader) + " dbname=" + Configuration.SUPERUSER,
                     programs,
-                    configuration.restoreCommand().isPresent());
+                    configuration.restoreCommand().isPresent(),
+                    common.launcher());
             if (outcome instanceof Outcome.Done) {
                 common.putBack(inspection.control());
             }
@@ -177,10 +180,14 @@ final class Rejoining {
 
     /** @param isExact whether the timelines diverge at {@code fork}, rather than somewhere after it */
     Outcome keepTail(Lsn fork, Timeline timeline, boolean isExact) throws IOException {
+        return keepTail(fork, timeline, isExact, Optional.empty());
+    }
+
+    private Outcome keepTail(Lsn fork, Timeline timeline, boolean isExact, Optional<Lsn> end) throws IOException {
         var segmentBytes = inspection.control().segmentBytes();
         var quarantine = new Quarantine(home.quarantine(), files);
         var now = clock.instant();
-        var outcome = quarantine.keepTail(home.data(), timeline, fork, segmentBytes, now);
+        var outcome = quarantine.keepTail(home.data(), timeline, fork, end, segmentBytes, now);
         if (outcome instanceof Outcome.Done) {
             summary.describe(
                     quarantine.placeOf(timeline, now),

@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Standbys and former primaries that need WAL which checkpoints remove. No WAL is kept beyond what slots and recovery need. */
 class RejoinIT {
@@ -39,6 +41,52 @@ class RejoinIT {
                             "CHECKPOINT");
             Herd.assertDone(herd.member(1).server().kill());
             rewindsAndStreams(herd);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRewindCopiesACommonSegmentOnlyIfItIsDamagedAndNoPreallocatedOne(boolean damaged) throws IOException {
+        try (var herd = herd(ClusterSettings.defaults())) {
+            var former = herd.member(1);
+            var leader = herd.member(2);
+            for (var member : List.of(former, leader)) {
+                member.execute("SELECT pg_create_physical_replication_slot('keeps', true)");
+            }
+            writeSegments(former, 2);
+            var wal = former.home().data().resolve("pg_wal");
+            var common = wal.resolve(former.query("SELECT pg_walfile_name(pg_current_wal_insert_lsn())"));
+            writeSegments(former, 1);
+            former.execute("CHECKPOINT");
+            writeSegments(former, 1);
+            herd.awaitStreaming(2, 1);
+            Herd.assertDone(leader.server().promote(Herd.LIMIT));
+            Herd.assertDone(leader.server().converge());
+            leader.execute("INSERT INTO t VALUES ('new')", "CHECKPOINT");
+            former.execute("INSERT INTO t VALUES ('lost')");
+            Herd.assertDone(former.server().kill());
+            var leadersWal = leader.home().data().resolve("pg_wal");
+            assertThat(leadersWal.resolve(common.getFileName())).exists();
+            Herd.account().own(Files.copy(common, wal.resolve("0000000100000000000000F0")));
+            Herd.account().own(Files.copy(common, leadersWal.resolve("0000000200000000000000F0")));
+            if (damaged) {
+                var bytes = Files.readAllBytes(common);
+                bytes[70] ^= 1;
+                Files.write(common, bytes);
+            }
+            var written = Files.getLastModifiedTime(common);
+
+            rewindsAndStreams(herd);
+
+            assertThat(Files.getLastModifiedTime(common).equals(written)).isNotEqualTo(damaged);
+            assertThat(Files.mismatch(common, leadersWal.resolve(common.getFileName())))
+                    .isNegative();
+            assertThat(wal.resolve("0000000200000000000000F0")).doesNotExist();
+            try (var kept = Files.walk(former.home().quarantine())) {
+                assertThat(kept.map(Object::toString).toList())
+                        .anyMatch(name -> name.matches(".*/[0-9A-F]{24}"))
+                        .noneMatch(name -> name.endsWith("F0"));
+            }
         }
     }
 

@@ -3,6 +3,8 @@ package io.matriarch.agent.postgres.internal.rejoin;
 import io.matriarch.agent.postgres.internal.server.ControlFile;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.wal.LeaderHistory;
+import io.matriarch.agent.postgres.internal.wal.Quarantine;
+import io.matriarch.agent.postgres.internal.wal.RewindFilter;
 import io.matriarch.agent.postgres.internal.wal.WalFiles;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +33,9 @@ public final class RewindWal implements AutoCloseable {
     private final long segmentBytes;
     private final long forkSegment;
 
+    /** The segments from here to the divergence are not copied from the source. */
+    private long reusedFrom;
+
     /** @param aside a directory beside the data directory that does not exist yet; deleted on close */
     public RewindWal(Path data, Path aside, ServerFiles files, Lsn fork, long segmentBytes) {
         this.data = data;
@@ -38,6 +44,7 @@ public final class RewindWal implements AutoCloseable {
         this.files = files;
         this.segmentBytes = segmentBytes;
         this.forkSegment = fork.value() / segmentBytes;
+        this.reusedFrom = forkSegment;
     }
 
     /** Copies the leader's segments that are older than all here, newest first, for as long as it has them. */
@@ -46,8 +53,7 @@ public final class RewindWal implements AutoCloseable {
         try (var entries = Files.list(wal)) {
             oldest = entries.flatMap(file -> segmentOf(file).stream()).reduce(forkSegment, Math::min);
         }
-        var older = leader.segmentsBefore(
-                WalFiles.fileName(new Timeline(1), oldest, segmentBytes).substring(8));
+        var older = leader.segmentsBefore(withoutTimeline(oldest));
         for (var name : older) {
             if (!fetch(leader, name)) {
                 return;
@@ -95,11 +101,45 @@ public final class RewindWal implements AutoCloseable {
         }
     }
 
-    /** Puts back the preserved segments that recovery needs and pg_rewind has deleted. */
+    /**
+     * After {@link #preserve}: takes the preserved segments in place of the leader's, back from the divergence to the first that either lacks.
+     * The comparison has read them from the start of recovery on. Older ones are read here, and not taken if one is damaged.
+     */
+    public void reuse(LeaderHistory leader, ControlFile control) throws IOException {
+        var first = forkSegment;
+        for (var name : leader.segmentsBefore(withoutTimeline(forkSegment))) {
+            if (WalFiles.segmentOf(name, segmentBytes).orElseThrow() >= first) {
+                continue; // a later timeline has that segment too
+            }
+            if (!name.endsWith(withoutTimeline(first - 1)) || !isPreserved(name)) {
+                break;
+            }
+            first--;
+        }
+        var surveyed =
+                Math.min(forkSegment, WalFiles.recoveryStart(data, control).value() / segmentBytes + 1);
+        reusedFrom = new WalFiles(data).isWhole(control, first, new Lsn(surveyed * segmentBytes)) ? first : surveyed;
+    }
+
+    /** pg_rewind truncates a file that it is going to copy, and with it the link. */
+    private boolean isPreserved(String name) {
+        return aside.resolve(name).toFile().length() == segmentBytes;
+    }
+
+    /** The words to put before pg_rewind. */
+    public List<String> launcher() {
+        return new RewindFilter(withoutTimeline(reusedFrom), withoutTimeline(forkSegment)).launcher(aside);
+    }
+
+    private String withoutTimeline(long segment) {
+        return WalFiles.fileName(new Timeline(1), segment, segmentBytes).substring(Quarantine.TIMELINE_DIGITS);
+    }
+
+    /** Puts back the preserved segments that pg_rewind has deleted, if they are reused or recovery needs them. */
     public void putBack(ControlFile rewound) throws IOException {
-        var first = WalFiles.recoveryStart(data, rewound).value() / segmentBytes;
+        var first = Math.min(reusedFrom, WalFiles.recoveryStart(data, rewound).value() / segmentBytes);
         for (var segment : WalFiles.segmentsFrom(first, aside, segmentBytes).entrySet()) {
-            if (!Files.exists(wal.resolve(segment.getKey()))) {
+            if (!Files.exists(wal.resolve(segment.getKey())) && isPreserved(segment.getKey())) {
                 Files.move(aside.resolve(segment.getKey()), wal.resolve(segment.getKey()));
             }
         }

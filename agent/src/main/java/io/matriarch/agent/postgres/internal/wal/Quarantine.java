@@ -16,6 +16,8 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,10 +49,19 @@ public final class Quarantine {
         return STAMP.format(now);
     }
 
-    /** Copies the WAL from {@code fork} on, and the history of {@code timeline}; refuses when the disk has no room for it. */
-    public Outcome keepTail(Path data, Timeline timeline, Lsn fork, long segmentBytes, Instant now) {
+    /**
+     * Copies the WAL from {@code fork} on, and the history of {@code timeline}; refuses when the disk has no room for it.
+     *
+     * @param end of the WAL, if it was read without damage: then preallocated segments are left out
+     */
+    public Outcome keepTail(Path data, Timeline timeline, Lsn fork, Optional<Lsn> end, long segmentBytes, Instant now) {
         try {
-            var tail = tail(data.resolve("pg_wal"), timeline, fork, segmentBytes);
+            var tail = new ArrayList<>(tail(data.resolve("pg_wal"), timeline, fork, segmentBytes));
+            while (end.isPresent()
+                    && !tail.isEmpty()
+                    && isPreallocated(tail.getLast(), timeline, end.get(), segmentBytes)) {
+                tail.removeLast();
+            }
             files.directory(directory);
             var needed = tail.size() * segmentBytes + SPARE_BYTES;
             var free = Files.getFileStore(directory).getUsableSpace();
@@ -108,6 +119,17 @@ public final class Quarantine {
             files.deleteTree(kept);
         } else {
             files.write(file, steps + "\n");
+        }
+    }
+
+    /** The segment after the one with the end is always kept: its first page may be the write that was lost. */
+    private static boolean isPreallocated(Path file, Timeline timeline, Lsn end, long segmentBytes) throws IOException {
+        var name = file.getFileName().toString();
+        long segment = WalFiles.segmentOf(name, segmentBytes).orElse(0L);
+        try (var pages = new WalPages(Objects.requireNonNull(file.getParent()), timeline, segmentBytes)) {
+            return segment > end.value() / segmentBytes + 1
+                    && name.equals(WalFiles.fileName(timeline, segment, segmentBytes))
+                    && pages.at(segment * segmentBytes).isEmpty();
         }
     }
 

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * pg_rewind, with a marker beside the data directory that stays when it was interrupted: such a directory is no longer of use.
@@ -20,6 +22,8 @@ import java.util.List;
  * @see <a href="https://www.postgresql.org/docs/15/app-pgrewind.html">pg_rewind</a>
  */
 public final class Rewind {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Rewind.class);
 
     /** How long it may go without using a processor or a disk. */
     private static final Duration LONGEST_IDLE = Duration.ofMinutes(10);
@@ -53,8 +57,9 @@ public final class Rewind {
      *
      * @param connection to a database of the leader, in libpq's form, without a password
      * @param restores whether the target has a restore_command for WAL that it has removed
+     * @param launcher of a {@link RewindFilter}, or empty
      */
-    public Outcome from(String connection, Programs programs, boolean restores) {
+    public Outcome from(String connection, Programs programs, boolean restores, List<String> launcher) {
         try {
             files.write(marker, "pg_rewind works on " + data + "\n");
             // Crash recovery comes first, in a single-user server, and that refuses to be a standby.
@@ -65,13 +70,14 @@ public final class Rewind {
                     "--target-pgdata=" + data,
                     "--source-server=" + connection,
                     "--progress"));
+            words.addAll(0, launcher);
             if (restores) {
                 words.add("--restore-target-wal");
             }
             return switch (run(words)) {
                 case Commands.Ran.Exited exited -> ended(exited);
-                case Commands.Ran.TimedOut(var program) ->
-                    new Outcome.TimedOut(program + " made no progress for " + Durations.text(LONGEST_IDLE));
+                case Commands.Ran.TimedOut _ ->
+                    new Outcome.TimedOut("pg_rewind made no progress for " + Durations.text(LONGEST_IDLE));
                 case Commands.Ran.NotStarted(var why) -> {
                     forget();
                     yield new Outcome.Failed(why);
@@ -103,6 +109,9 @@ public final class Rewind {
             forget();
         }
         if (exited.succeeded()) {
+            said.lines()
+                    .filter(line -> line.contains("need to copy") || line.contains("LD_PRELOAD"))
+                    .forEach(LOG::info);
             return new Outcome.Done();
         }
         var repeatable =
@@ -117,7 +126,7 @@ public final class Rewind {
 
     private static String lastLines(String said) {
         var lines = said.lines()
-                .filter(line -> line.startsWith("pg_rewind: ") && !line.contains(" kB ("))
+                .filter(line -> line.matches("(pg_rewind|env): .*") && !line.contains(" kB ("))
                 .toList();
         return String.join("; ", lines.subList(Math.max(0, lines.size() - 5), lines.size()));
     }

@@ -180,4 +180,23 @@ public final class WalFiles {
     private static Path historyOf(Path data, Timeline timeline) {
         return data.resolve("pg_wal").resolve(TimelineHistory.fileName(timeline));
     }
+
+    /** Whether every record is whole from the first that begins in {@code segment} to {@code limit}. */
+    public boolean isWhole(ControlFile control, long segment, Lsn limit) throws IOException {
+        try (var pages = new WalPages(data.resolve("pg_wal"), historyOnDisk(data, control.timeline()), control)) {
+            for (var position = segment * control.segmentBytes();
+                    position < limit.value();
+                    position += WalEnd.PAGE_BYTES) {
+                var page = pages.at(position);
+                var first = page.flatMap(WalPages.Page::firstRecord);
+                if (page.isEmpty() || first.isPresent()) {
+                    return first.isPresent()
+                            && new WalRecords(pages)
+                                    .from(new Lsn(first.get()), limit)
+                                    .covers(limit);
+                }
+            }
+            return true;
+        }
+    }
 }
