@@ -6,7 +6,7 @@ unit=matriarch-agent@${home##*/}.service
 # The JVM does not check its AOT cache, and refuses to start with both a cache and CDS options.
 is_usable_cache() {
     case "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in *-Xshare:* | *Archive* | *ClassList*) return 1 ;; esac
-    (cd "${1%/*}" && sha256sum --status --check SHA256SUMS) 2>/dev/null
+    is_intact "${1%/*}"
 }
 
 # Starts the command in a session of its own and sets $pid. Arguments: the agent that it replaces or nothing, then the command.

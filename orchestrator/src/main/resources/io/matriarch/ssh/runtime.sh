@@ -4,8 +4,6 @@
 runtime=$agent/$1
 sha256=$2
 
-whole() { (cd "$1" && sha256sum --status --check SHA256SUMS) 2>/dev/null; }
-
 # Synced first: an agent may start from it after a power loss.
 put_in_place() {
     find "$runtime.new" -exec sync {} +
@@ -32,11 +30,11 @@ if [ -f "$runtime.part" ]; then
     fi
     rm -f "$runtime.part"
 fi
-if ! whole "$runtime"; then
+if ! is_intact "$runtime"; then
     found=
     for other in "${home%/*}"/*/agent/"$1"; do
         [ "$other" != "$runtime" ] || continue
-        whole "$other" || continue
+        is_intact "$other" || continue
         rm -rf "$runtime.new"
         cp -al "$other" "$runtime.new" 2>/dev/null || { rm -rf "$runtime.new" && cp -a "$other" "$runtime.new"; } || give_up
         put_in_place || exit 1

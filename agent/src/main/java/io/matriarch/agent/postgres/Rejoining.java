@@ -13,6 +13,7 @@ import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.wal.DataInspection;
+import io.matriarch.agent.postgres.internal.wal.LeaderHistory;
 import io.matriarch.agent.postgres.internal.wal.OwnWal;
 import io.matriarch.agent.postgres.internal.wal.Quarantine;
 import io.matriarch.agent.postgres.internal.wal.Rewind;
@@ -77,7 +78,14 @@ final class Rejoining {
     }
 
     Outcome follow(Upstream leader, ServerSettings settings, Programs programs) throws IOException {
-        return switch (comparison.with(leader)) {
+        try (var history = comparison.historyOf(leader)) {
+            return follow(leader, history, settings, programs);
+        }
+    }
+
+    private Outcome follow(Upstream leader, LeaderHistory history, ServerSettings settings, Programs programs)
+            throws IOException {
+        return switch (comparison.with(leader, history)) {
             case Fit.CanStream _, Fit.InArchive _, Fit.BlocksCommits _ -> new Outcome.Done();
             case Fit.WalRemoved(var why) -> new Outcome.Failed(why);
             case Fit.Foreign(var theirs) ->
@@ -90,7 +98,7 @@ final class Rejoining {
             }
             case Fit.Ahead(var there, var _) ->
                 new Outcome.TimedOut(leader.instance() + " is still a standby, at " + there);
-            case Fit.Diverged diverged -> rewind(diverged, leader, settings, programs);
+            case Fit.Diverged diverged -> rewind(diverged, leader, history, settings, programs);
             case Fit.OtherFork fork -> {
                 var kept = keepTail(fork.forkedAt(), wal.history().current(), false);
                 yield kept instanceof Outcome.Done
@@ -100,18 +108,19 @@ final class Rejoining {
         };
     }
 
-    private Outcome rewind(Fit.Diverged diverged, Upstream leader, ServerSettings settings, Programs programs)
+    private Outcome rewind(
+            Fit.Diverged diverged, Upstream leader, LeaderHistory history, ServerSettings settings, Programs programs)
             throws IOException {
-        if (!isReadyFor(leader)) {
+        if (!isReadyFor(history)) {
             return new Outcome.TimedOut(leader.instance() + " has not confirmed a checkpoint since its promotion");
         }
         var kept = keepTail(diverged.forkedAt(), wal.history().current(), true, Optional.of(diverged.ours()));
         if (!(kept instanceof Outcome.Done)) {
             return kept;
         }
-        comparison.reserveWal(leader);
+        comparison.reserveWal(leader, history);
         installation.configure(settings, new StartAs.RewindTarget());
-        var outcome = rewindKeepingWal(diverged.forkedAt(), leader, settings, programs);
+        var outcome = rewindKeepingWal(diverged.forkedAt(), leader, history, settings, programs);
         if (!(outcome instanceof Outcome.Done)
                 && !rewind.wasInterrupted()
                 && inspection.control().wasStandby()) {
@@ -131,7 +140,8 @@ final class Rejoining {
         return outcome;
     }
 
-    private Outcome rewindKeepingWal(Lsn fork, Upstream leader, ServerSettings settings, Programs programs)
+    private Outcome rewindKeepingWal(
+            Lsn fork, Upstream leader, LeaderHistory history, ServerSettings settings, Programs programs)
             throws IOException {
         var control = inspection.control();
         // Hard links need the file system of the WAL.
@@ -141,14 +151,14 @@ final class Rejoining {
         var layout = new DataLayout(home.data(), files);
         var links = layout.foreignLinks();
         try (var common = new RewindWal(home.data(), aside, files, fork, control.segmentBytes())) {
-            try (var history = comparison.historyOf(leader)) {
-                if (control.checkpoint().isAtLeast(fork)) {
-                    // A checkpoint after the divergence may have removed the WAL of the last one before it.
-                    common.fetchOlder(history);
-                }
-                common.preserve();
-                common.reuse(history, control);
+            if (control.checkpoint().isAtLeast(fork)) {
+                // A checkpoint after the divergence may have removed the WAL of the last one before it.
+                common.fetchOlder(history);
             }
+            common.preserve();
+            common.reuse(history, control);
+            // Not left idle for as long as pg_rewind runs.
+            history.close();
             // pg_rewind fails on a link where the source has a directory.
             for (var name : links.keySet()) {
                 Files.delete(home.data().resolve(name));
@@ -168,10 +178,11 @@ final class Rejoining {
         }
     }
 
-    private boolean isReadyFor(Upstream leader) {
+    /** Until pg_control of a leader names its timeline, pg_rewind makes a standby that does not start. */
+    private boolean isReadyFor(LeaderHistory leader) {
         var shown = new AtomicBoolean();
         waiting.until(waiting.deadline(PATIENCE), BETWEEN_QUESTIONS, () -> {
-            var answer = comparison.isTimelineShown(leader);
+            var answer = leader.showsTimeline().toOptional();
             shown.set(answer.orElse(false));
             return answer.orElse(true);
         });

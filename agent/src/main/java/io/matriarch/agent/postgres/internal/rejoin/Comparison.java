@@ -87,18 +87,15 @@ public final class Comparison {
         return new LeaderHistory(leader, new ServerTls(now, home.secrets()).towards(leader), settings, login, ticker);
     }
 
-    /**
-     * Whether pg_control of a leader names its timeline; empty when it does not answer. Until it does, pg_rewind makes a standby that does not
-     * start: it looks there for the timeline of the WAL that it needs.
-     */
-    public Optional<Boolean> isTimelineShown(Upstream leader) {
+    public Fit with(Upstream leader) {
         try (var history = historyOf(leader)) {
-            return history.showsTimeline().toOptional();
+            return with(leader, history);
         }
     }
 
-    public Fit with(Upstream leader) {
-        try (var history = historyOf(leader)) {
+    /** Over a connection that the caller goes on using: a login costs a new agent more than all questions. */
+    public Fit with(Upstream leader, LeaderHistory history) {
+        try {
             var report = look.get();
             // Before the leader is asked: a streaming standby would otherwise seem to be ahead of it.
             var ours = report.flatMap(this::ownPast);
@@ -278,11 +275,15 @@ public final class Comparison {
 
     /** So that the leader still has the WAL when it is asked for. */
     public void reserveWal(Upstream leader) {
+        try (var history = historyOf(leader)) {
+            reserveWal(leader, history);
+        }
+    }
+
+    public void reserveWal(Upstream leader, LeaderHistory history) {
         var now = settings.get();
         if (MemberSettings.isMember(now, leader) && !MemberSettings.isNostream(now)) {
-            try (var history = historyOf(leader)) {
-                reserve(leader, history, now.instance().slotName());
-            }
+            reserve(leader, history, now.instance().slotName());
         }
     }
 

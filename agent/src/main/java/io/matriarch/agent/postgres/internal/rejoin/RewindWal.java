@@ -119,6 +119,7 @@ public final class RewindWal implements AutoCloseable {
         var surveyed =
                 Math.min(forkSegment, WalFiles.recoveryStart(data, control).value() / segmentBytes + 1);
         reusedFrom = new WalFiles(data).isWhole(control, first, new Lsn(surveyed * segmentBytes)) ? first : surveyed;
+        LOG.info("{} WAL segments before the divergence need no copy", forkSegment - reusedFrom);
     }
 
     /** pg_rewind truncates a file that it is going to copy, and with it the link. */
