@@ -5,12 +5,19 @@
 #   lab/patroni.sh up TTL LOOP_WAIT RETRY_TIMEOUT sync    with synchronous_mode_strict and one synchronous standby
 #   lab/patroni.sh ready | switchover | boot I | agent I     as in matriarch.sh
 #   lab/patroni.sh ctl ARGS...                       patronictl
+#
+# With LAB_PATRONI_STACK=1 it has what Matriarch has by default: TLS, SCRAM, and HAProxy before PgBouncer on port 5433.
 set -euo pipefail
 lab=$(dirname "$(readlink -f "$0")")
 # shellcheck source=lab/env.sh
 . "$lab/env.sh"
-export PGUSER=postgres PGDATABASE=postgres
+export PGUSER=postgres PGDATABASE=postgres PGPASSWORD=postgres
 D=$LAB_DIR
+method=trust ssl=() login='username: postgres, password: x'
+if [ -n "${LAB_PATRONI_STACK:-}" ]; then
+    method=scram-sha-256 ssl=(ssl=on "ssl_cert_file=$D/tls.crt" "ssl_key_file=$D/tls.key")
+    login="username: postgres, password: postgres, sslmode: verify-full, sslrootcert: $D/tls.crt"
+fi
 
 settings() { # HOST TTL LOOP_WAIT RETRY_TIMEOUT SYNCHRONOUS
     cat <<Y
@@ -32,18 +39,21 @@ bootstrap:
       use_slots: true
       parameters: $(parameters wal_level=replica hot_standby=on max_wal_senders=10 max_replication_slots=10 wal_log_hints=on wal_keep_size=256MB)
   initdb: [{ encoding: UTF8 }, data-checksums]
-  pg_hba: [local all all trust, host all all 0.0.0.0/0 trust, host replication all 0.0.0.0/0 trust]
+  pg_hba: [local all all trust, host all all 0.0.0.0/0 $method, host replication all 0.0.0.0/0 $method]
 postgresql:
   listen: $(address "$1"):5432
   connect_address: $(address "$1"):5432
   data_dir: $D/d$1
   bin_dir: $PG_BIN
   pgpass: $D/pgpass$1
-  authentication: { replication: { username: postgres, password: x }, superuser: { username: postgres, password: x } }
-  parameters: $(parameters "unix_socket_directories=$D/s$1" shared_buffers=64MB)
+  authentication: { replication: { $login }, superuser: { $login } }
+  parameters: $(parameters "unix_socket_directories=$D/s$1" shared_buffers=64MB "${ssl[@]}")
 Y
 }
-start_agent() { on "$1" patroni "$D/p$1.yml" >>"$D/patroni$1.log" 2>&1 & }
+start_agent() {
+    [ -z "${LAB_PATRONI_STACK:-}" ] || "$lab/patroni-stack.sh" "$1"
+    on "$1" env -u PGPASSWORD HOME=/var/lib/postgresql patroni "$D/p$1.yml" >>"$D/patroni$1.log" 2>&1 &
+}
 ctl() { on ctl patronictl -c "$D/p1.yml" "$@"; }
 ready() {
     local leader others members

@@ -11,7 +11,7 @@ Hosts that are joined by "+" are those of one client, between which libpq choose
 A line a write: monotonic time in seconds, number, "ok" and the host, or "err" and the reason. Ends on SIGTERM.
 
 With WRITER_WAL_BYTES=N in the environment each write adds N bytes of WAL (0 is allowed), and its "ok" line ends with the WAL insert
-position just before its commit, in bytes.
+position just before its commit, in bytes. WRITER_CONNINFO replaces its timeouts.
 """
 import os
 import signal
@@ -37,8 +37,8 @@ out, lock = open(path, "w", buffering=1), threading.Lock()
 
 def connect(host):
     connection = psycopg2.connect(
-        host=host.replace("+", ","), port=port, user=user, dbname=database, password=os.environ.get("PGPASSWORD", ""), connect_timeout=2,
-        tcp_user_timeout=1000, keepalives=1, keepalives_idle=1, keepalives_interval=1, keepalives_count=1)
+        os.environ.get("WRITER_CONNINFO", "connect_timeout=2 tcp_user_timeout=1000 keepalives_idle=1 keepalives_interval=1 keepalives_count=1"),
+        host=host.replace("+", ","), port=port, user=user, dbname=database, password=os.environ.get("PGPASSWORD", ""))
     connection.autocommit = True
     return connection
 

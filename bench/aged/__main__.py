@@ -66,11 +66,14 @@ def main() -> int:
         asked.out.parent.mkdir(parents=True, exist_ok=True)
         with session(asked.product.resolve()) as hosts:
             results = hosts.describe(asked.product)
+            rows = ["| figure | |", "|---|--:|"]
             try:
                 for name, figure in measure(Cluster(hosts), asked.runs):
                     results[name] = figure
                     asked.out.write_text(json.dumps(results, indent=2) + "\n")
                     say(f"{name}: {figure}")
+                    rows.append(f"| {name} | {figure} |")
+                print(*rows, sep="\n")
             except LabError:
                 hosts.system = None  # its million events are not worth saving
                 hosts.keep_logs(asked.out.with_suffix(".logs"))

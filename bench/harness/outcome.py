@@ -1,7 +1,7 @@
 """What was measured for one fault. Pure."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import pairwise
 
 
@@ -30,6 +30,11 @@ class Outcome:
     refused: bool = False  # Matriarch's journal says that it refused a failover
     remainder_bytes: int = 0  # the part of lost_bytes that was acknowledged in the last 0.5 s
     application_outage_s: float | None = None  # as a client with one connection saw it; None: it never wrote again
+    driver_outages_s: dict[str, float | None] = field(default_factory=dict)
+
+    @property
+    def rejoin_s(self) -> float | None:
+        return None if self.streaming_s is None else self.streaming_s - self.repaired_s
 
     def sentence(self) -> str:
         parts = [

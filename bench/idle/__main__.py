@@ -71,6 +71,7 @@ def main() -> int:
     asked = options()
     try:
         with session(asked.product.resolve()) as hosts:
+            hosts.environment["LAB_PATRONI_STACK"] = "1"
             described = hosts.describe(asked.product)
             results = {SYSTEMS[key].title: measure(hosts, SYSTEMS[key], asked) for key in asked.only}
         asked.out.parent.mkdir(parents=True, exist_ok=True)

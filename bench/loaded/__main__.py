@@ -5,6 +5,7 @@ import sys
 from pathlib import Path
 
 from compare import HOME, chosen_of, say
+from harness import drivers
 from harness.commands import LabError
 from harness.faults import FAULTS
 from harness.hosts import session
@@ -60,6 +61,8 @@ def main() -> int:
         with session(asked.product) as hosts:
             hosts.set_parameters(PARAMETERS)
             hosts.environment["LC_ALL"] = "C"  # Patroni's initdb then picks the locale that Matriarch uses
+            hosts.environment["LAB_PATRONI_STACK"] = "1"
+            drivers.install(hosts)
             hosts.require_free_space(len(hosts.hosts) * (5 + plan.scale * 0.03))
             parameters = hosts.environment["LAB_PG_PARAMETERS"]
             load = {"scale": plan.scale, "clients": plan.clients, "steady_s": plan.steady_s, "parameters": parameters}

@@ -10,6 +10,7 @@ from fractions import Fraction
 
 from compare import say
 from harness.commands import LabError, wait_until
+from harness.drivers import PORT, Drivers
 from harness.faults import FAULTS
 from harness.hosts import Hosts
 from harness.monitor import Monitor
@@ -46,13 +47,18 @@ PARAMETERS = {
     "timezone": "UTC",
     "log_timezone": "UTC",
 }
-# Matriarch chooses these itself. They affect failover and rejoin, so Patroni gets the same values.
-COPIED = ("wal_sender_timeout", "wal_receiver_timeout", "wal_receiver_status_interval", "wal_retrieve_retry_interval")
+# Matriarch chooses these itself. They affect failover, rejoin or TPS, so Patroni gets the same values.
+COPIED = (
+    "wal_sender_timeout",
+    "wal_receiver_timeout",
+    "wal_receiver_status_interval",
+    "wal_retrieve_retry_interval",
+    "shared_preload_libraries",
+)
 COUNTERPART = {"patroni-fast": "matriarch-async", "patroni-sync": "matriarch-quorum"}
 FAILOVER_TIMEOUT_S = 60
 REJOIN_TIMEOUT_S = 120
 LEAST_TPS_WINDOWS = 3
-POOLED_PORT, DIRECT_PORT = 5433, 5432
 CAUGHT_UP_BYTES = 16 << 20
 MAX_ERRORS = 2
 
@@ -120,8 +126,7 @@ class Measurement:
         hosts.build(self.system)
         with ExitStack() as stack:
             monitor = stack.enter_context(closing(Monitor(hosts)))
-            port = POOLED_PORT if self.system.script == "matriarch.sh" else DIRECT_PORT
-            trials = Trials(hosts, monitor, FAILOVER_TIMEOUT_S, REJOIN_TIMEOUT_S, self._ready, application_port=port)
+            trials = Trials(hosts, monitor, FAILOVER_TIMEOUT_S, REJOIN_TIMEOUT_S, self._ready, application_port=PORT)
             earlier = measured.needless_failovers
 
             def save() -> None:
@@ -150,23 +155,25 @@ class Measurement:
             while pending := self.plan.pending(measured):
                 fault = FAULTS[pending[0]]
                 await_catch_up(monitor)
-                began = time.monotonic()
-                # At a random point of whatever the systems do periodically.
-                outcome = trials.run(fault, lead_in_s=random.uniform(2, 5))
-                measured.runs.append(outcome)
+                with closing(Drivers(hosts, monitor.standbys())) as drivers:
+                    if not drivers.await_writes(time.monotonic()):
+                        raise LabError(f"before the fault '{fault.title}': a driver does not write")
+                    began = time.monotonic()
+                    # At a random point of whatever the systems do periodically.
+                    outcome = trials.run(fault, lead_in_s=random.uniform(2, 5))
+                    measured.runs.append(replace(outcome, driver_outages_s=drivers.outages(began, time.monotonic())))
                 measured.fault_tps.append(pgbench.tps(began))
                 save()
                 say(f"{self.system.title}, {fault.title}: {outcome.sentence()}   [{len(pending) - 1} to go]")
                 if outcome.streaming_s is None:
                     self._keep_logs()
                     return
-            if trials.needless_failovers() or any(run.outage_s is None for run in measured.runs):
-                self._keep_logs()
+            self._keep_logs()
 
     def _copied_settings(self) -> dict[str, str]:
         """Empty if Matriarch is not in the same result."""
         ours = self.store.systems.get(COUNTERPART.get(self.system.key, ""))
-        return {name: ours.settings[name] for name in COPIED} if ours and ours.settings else {}
+        return {name: ours.settings[name].replace(" ", "") for name in COPIED} if ours and ours.settings else {}
 
     def _ready(self) -> bool:
         return self.hosts.cluster("ready", check=False).returncode == 0

@@ -10,7 +10,7 @@ from loaded.picture import chart
 from loaded.report import Measurements, differing_settings, summarize, table
 from results import replace
 
-MUST_MATCH = ("date", "versions", "load")
+MUST_MATCH = ("versions", "load")
 
 
 class Store:
@@ -47,7 +47,7 @@ class Store:
         paragraphs = [
             table(summarize(self.systems, self.faults), self.titles),
             "Median (range). A ratio above 1 favors Matriarch: Patroni / Matriarch for times, the inverse for TPS.",
-            "The libpq client reaches Matriarch through HAProxy and PgBouncer, and Patroni directly.",
+            "All systems have TLS and SCRAM. The libpq client and the drivers go through HAProxy and PgBouncer.",
         ]
         if different := differing_settings(self.systems):
             paragraphs.append(f"PostgreSQL settings that the systems set differently: {', '.join(different)}.")

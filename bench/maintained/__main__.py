@@ -106,7 +106,7 @@ def measure(hosts: Hosts, system: System, names: list[str], asked: argparse.Name
 def row(name: str, system: System, gaps: list[Gap]) -> str:
     seconds = [gap.seconds for gap in gaps]
     spread = f"{median(seconds):.2f} ({min(seconds):.2f}-{max(seconds):.2f})"
-    failed = "" if OPERATIONS[name][system.script].closes_sessions else sum(gap.failed_writes for gap in gaps)
+    failed = sum(gap.failed_writes for gap in gaps)
     return f"| {name} | {system.title} | {spread} | {failed} |"
 
 
@@ -146,6 +146,8 @@ def main() -> int:
             compare_clients(asked)
             return 0
         with tempfile.TemporaryDirectory() as versions, session(asked.product.resolve()) as hosts:
+            hosts.environment["LAB_PATRONI_STACK"] = "1"
+            hosts.set_parameters({"wal_level": "logical", "wal_retrieve_retry_interval": "200ms"})
             install_side_by_side(hosts, Path(versions))
             results = {key: measure(hosts, SYSTEMS[key], asked.operations, asked) for key in asked.only}
     except KeyboardInterrupt:

@@ -19,7 +19,6 @@ class Operation:
     port: int
     run: Callable[[Hosts], None]
     undo: Callable[[Hosts], None] = nothing
-    closes_sessions: bool = False  # then the client's errors, also on the standbys, say nothing
     prepare: Callable[[Hosts], object] = nothing
 
 
@@ -46,7 +45,7 @@ def adopt(hosts: Hosts) -> None:
 OPERATIONS = {
     "restart": {
         "matriarch.sh": Operation(POOLED, lambda hosts: matriarch(hosts, "restart", "pg-test", "--rolling")),
-        "patroni.sh": Operation(DIRECT, restart_under_patroni, closes_sessions=True),
+        "patroni.sh": Operation(POOLED, restart_under_patroni),
     },
     "major": {
         "matriarch.sh": Operation(

@@ -63,11 +63,14 @@ def main() -> int:
             results = hosts.describe(asked.product)
             version = run(["pgbackrest", "version"], hosts.environment, 60).stdout.strip()
             results |= {"pgBackRest": version, "scale": asked.scale}
+            rows = ["| part | figures |", "|---|---|"]
             for part, figures in measure(cluster, asked):
                 results[part] = figures
                 asked.out.write_text(json.dumps(results, indent=2) + "\n")
-                shown = (f"{name} {value}" for name, value in figures.items() if not isinstance(value, dict | list))
+                shown = [f"{name} {value}" for name, value in figures.items() if not isinstance(value, dict | list)]
                 print(f"{part}: {', '.join(shown)}", flush=True)
+                rows.append(f"| {part} | {', '.join(shown).replace('_', ' ')} |")
+            print(*rows, sep="\n")
         if asked.baseline:
             with session(asked.baseline) as hosts:
                 results["baseline"] = replay.replay(Cluster(hosts, asked.scale, asked.clients), asked.runs)

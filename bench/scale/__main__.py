@@ -15,6 +15,7 @@ from compare import HOME, machine, say
 from harness.commands import LabError, last_lines, run
 from harness.hosts import STOP_SIGNALS, interrupt
 from harness.options import at_least
+from scale import quota
 from scale.report import Run, table
 
 SSHD_VERSION = "2.20.1"
@@ -26,11 +27,13 @@ DESCRIPTION = f"""\
 Runs one orchestrator on one core, with its journal and etcd, and clusters of three instances.
 {STAND_INS}
 Measures apply, idle cost, list, an overload, a restart and a storm of lost primaries; then apply to closed ports.
+With --orchestrators 2 the journal is in PostgreSQL. The idle cost is then measured before and after a second one
+joins, each under the same CPU quota, and the first is killed as the storm begins.
 Fails if a healthy cluster changes its primary. All addresses are on loopback, in a network namespace. Needs root."""
 EXAMPLES = """\
 examples:
   bench/fleet --clusters 100
-  bench/fleet --clusters 1000 --rto 150 --unreachable 0      one core cannot take 1,000 at the default pg_rto
+  bench/fleet --clusters 400 --orchestrators 2 --unreachable 0
   bench/fleet --clusters 20 --storm 10 --unreachable 0 --product old.jar"""
 
 
@@ -43,6 +46,8 @@ def options() -> argparse.Namespace:
     add("--clusters", type=at_least(1), nargs="*", default=[100, 1000], metavar="N", help=sizes)
     closed = "clusters in the run with closed SSH ports; 0 skips it (default 1000)"
     add("--unreachable", type=at_least(0), default=1000, metavar="N", help=closed)
+    add("--orchestrators", type=int, choices=(1, 2), default=1, help="2 compares one with two (default 1)")
+    add("--quota", type=at_least(1), default=50, metavar="PERCENT", help="of a core, for each of two (default 50)")
     add("--storm", type=at_least(1), default=100, metavar="N", help="primaries lost at once (default 100)")
     add("--rto", type=at_least(9), default=30, metavar="SECONDS", help="pg_rto of the stand-ins (default 30)")
     add("--idle", type=at_least(1), default=10, metavar="SECONDS", help="settling time, and CPU sample (default 10)")
@@ -79,7 +84,9 @@ def measure(product: Path, libraries: Path, asked: argparse.Namespace, clusters:
     namespaces = ["unshare", "--net", "--ipc", "--pid", "--mount-proc", "--fork", "--kill-child"]
     scenario = [sys.executable, "-sPB", "-m", "scale.scenario", str(product), str(libraries), str(directory)]
     try:
-        subprocess.run([*namespaces, *scenario, json.dumps(settings)], check=True)
+        limited = asked.orchestrators if reachable and asked.orchestrators > 1 else 0
+        with quota.groups(product.parent.name, limited, asked.quota) as groups:
+            subprocess.run([*namespaces, *scenario, json.dumps(settings | {"groups": groups})], check=True)
         return Run(**json.loads((directory / "run.json").read_text()))
     finally:
         logs = asked.out.with_name(f"{asked.out.stem}-logs") / name

@@ -19,11 +19,23 @@ ROWS = {
     "reconnected_s": "restart until all agents report, s",
     "overload_recovery_s": "end of overload until all agents report, s",
     "overload_logins": "SSH connections reopened by the overload",
+    "rebalanced_s": "start of a second orchestrator until the last cluster has moved, s",
+    **{
+        f"{name}_{key}": f"{name} of two: {title}"
+        for key, title in (
+            ("clusters", "clusters"),
+            ("cpu_percent", "idle CPU, % of a core"),
+            ("ratio", "ratio to the CPU time of one"),
+            ("mib", "resident memory, MiB"),
+        )
+        for name in ("first", "second")
+    },
     "storm_size": "storm: primaries lost",
     "quorum_decided_s": "storm: last failover decided, quorum mode, s",
     "quorum_completed_s": "storm: last failover completed, quorum mode, s",
     "async_decided_s": "storm: last failover decided, async mode, s",
     "async_completed_s": "storm: last failover completed, async mode, s",
+    "storm_healthy_s": "storm: until all remaining agents report and stream, s",
     "load_average": "highest load average of the machine",
 }
 

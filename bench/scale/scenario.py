@@ -17,21 +17,25 @@ from idle.usage import cpu_seconds, resident_mib
 from scale import fleet, report
 from scale.fleet import REAL, Cluster
 from scale.report import Run
-from scale.servers import Servers, fetch, get
+from scale.servers import Servers, fetch, get, supervised
 
 TIMEOUT_S = 420
 PAUSE_S = 8  # longer than an agent may be silent
+BALANCED_S = 15  # longer than from one of Akka's rounds of rebalancing to the next
 THROTTLED_S = 12  # longer than a lease
 
 
 class Scenario:
-    def __init__(self, servers: Servers, run: Run, storm: int, idle_s: int) -> None:
+    def __init__(self, servers: Servers, run: Run, storm: int, idle_s: int, groups: Sequence[str]) -> None:
+        self.groups = groups  # with two orchestrators, the files by which they get their CPU quotas
+        self.asked = 0  # the orchestrator whose API is used
         self.servers, self.run, self.idle_s = servers, run, idle_s
         self.clusters = fleet.stand_ins(run.clusters)
         self.victims = self.clusters[:storm]
         self.lost: set[str] = set()
         self.expected: dict[str, tuple[str, int]] = {}
         self.orchestrator: subprocess.Popen[bytes]
+        self.second: subprocess.Popen[bytes]
 
     def play(self) -> None:
         self.step("building the real cluster", self.build)
@@ -41,8 +45,11 @@ class Scenario:
             return
         self.step("apply", self.apply)
         self.step("idle", self.idle)
-        self.step("overload", self.overload)
-        self.step("restart", self.restart)
+        if self.groups:
+            self.step("a second orchestrator joins", self.join)
+        else:
+            self.step("overload", self.overload)
+            self.step("restart", self.restart)
         self.step("storm", self.storm)
 
     def step(self, name: str, action: Callable[[], None]) -> None:
@@ -54,7 +61,7 @@ class Scenario:
         counters = self.servers.counters()
         if counters.get("expired_leases"):
             raise LabError(f"{name}: stand-ins lost their leases; this machine is too busy for so many")
-        if moved := report.changed(self.expected, get("/v1/clusters")):
+        if moved := report.changed(self.expected, get("/v1/clusters", self.asked)):
             raise LabError(f"{name}: {len(moved)} healthy clusters changed primary or epoch, such as {moved[0]}")
         if self.postmaster() != self.first_postmaster:
             raise LabError(f"{name}: the real primary was restarted")
@@ -75,6 +82,8 @@ class Scenario:
     def build(self) -> None:
         self.servers.write_aot_cache()
         self.servers.prepare(self.clusters, self.run.rto_s)
+        if self.groups:
+            self.servers.share_journal()
         if self.run.reachable:
             self.servers.start_stand_ins()
         self.orchestrator = self.servers.start_orchestrator()
@@ -97,15 +106,41 @@ class Scenario:
 
     def idle(self) -> None:
         figures, pids = self.run.figures, [self.orchestrator.pid]
-        time.sleep(self.idle_s)  # for the JIT compiler
-        began, before = time.monotonic(), cpu_seconds(pids)
-        time.sleep(self.idle_s)
-        figures["cpu_percent"] = 100 * (cpu_seconds(pids) - before) / (time.monotonic() - began)
+        if self.groups:
+            Path(self.groups[0]).write_text(str(self.orchestrator.pid))
+        [figures["cpu_percent"]] = self.idle_cpu(pids)
         figures["resident_mib"] = resident_mib(pids)
         figures["threads"] = self.status("Threads")
         figures["list_s"] = statistics.median(self.servers.command("list", "list") for _ in range(3))
         figures["list_api_s"] = statistics.median(timed(lambda: fetch("/v1/clusters")) for _ in range(3))
         figures["metrics_s"] = statistics.median(timed(lambda: fetch("/metrics")) for _ in range(3))
+
+    def idle_cpu(self, pids: Sequence[int]) -> list[float]:
+        """Of each process, in percent of a core: the median of three samples."""
+        time.sleep(self.idle_s)  # for the JIT compiler
+        samples = []
+        for _ in range(3):
+            began, before = time.monotonic(), {pid: cpu_seconds([pid]) for pid in pids}
+            time.sleep(self.idle_s)
+            samples.append([100 * (cpu_seconds([pid]) - before[pid]) / (time.monotonic() - began) for pid in pids])
+        return [statistics.median(own) for own in zip(*samples, strict=True)]
+
+    def join(self) -> None:
+        figures, began = self.run.figures, time.monotonic()
+        self.second = self.servers.start_orchestrator(1, self.groups[1])
+        pids = [self.orchestrator.pid, self.second.pid]
+        shares, changed_at = [0, 0], began
+        while not all(shares) or sum(shares) != len(self.clusters) or time.monotonic() - changed_at < BALANCED_S:
+            if time.monotonic() - began > TIMEOUT_S:
+                raise LabError(f"after {TIMEOUT_S} s the orchestrators have {shares} clusters, and no balance")
+            time.sleep(1)
+            if (now := supervised(pids)) != shares:
+                shares, changed_at = now, time.monotonic()
+        figures["rebalanced_s"] = changed_at - began
+        self.await_health()
+        for name, pid, share, cpu in zip(("first", "second"), pids, shares, self.idle_cpu(pids), strict=True):
+            figures[f"{name}_clusters"], figures[f"{name}_cpu_percent"] = share, cpu
+            figures[f"{name}_ratio"], figures[f"{name}_mib"] = cpu / figures["cpu_percent"], resident_mib([pid])
 
     def overload(self) -> None:
         """The orchestrator is paused, and then runs for a tenth of the time."""
@@ -138,16 +173,20 @@ class Scenario:
             del self.expected[cluster.name]
         self.lost = {cluster.primary for cluster in self.victims}
         began = time.time()
+        if self.groups:
+            self.orchestrator.kill()  # the older one, which also coordinates the shards
+            self.orchestrator, self.asked = self.second, 1
         self.servers.lose_primaries(self.victims)
         # The stand-ins are asked, so that waiting does not load the orchestrator.
         wait_until(lambda: self.servers.counters()["promotions"] >= len(self.victims), TIMEOUT_S, 0.5)
         self.await_health()
+        self.run.figures["storm_healthy_s"] = time.time() - began
         self.run.figures["storm_size"] = len(self.victims)
         self.read_failovers(self.victims, began)
 
     def read_failovers(self, clusters: Sequence[Cluster], since: float) -> None:
         for cluster in clusters:
-            events = get(f"/v1/clusters/{cluster.name}/events?limit=1000")["events"]
+            events = get(f"/v1/clusters/{cluster.name}/events?limit=1000", self.asked)["events"]
             for key, kind in (("decided_s", "failover-started"), ("completed_s", "failover-completed")):
                 if (seconds := report.seconds_until(events, kind, since)) is None:
                     raise LabError(f"{cluster.name} has lost its primary and has no event {kind}")
@@ -158,7 +197,7 @@ class Scenario:
 
         def all_healthy() -> bool:
             try:
-                clusters = get("/v1/clusters")
+                clusters = get("/v1/clusters", self.asked)
             except OSError:
                 return False
             unhealthy[:] = [cluster["name"] for cluster in clusters if not report.is_healthy(cluster, self.lost)]
@@ -178,7 +217,8 @@ def main(product: str, libraries: str, directory: str, settings: str) -> None:
     asked = json.loads(settings)
     run = Run(asked["clusters"], asked["reachable"], rto_s=asked["rto"])
     try:
-        Scenario(Servers(Path(product), Path(libraries), Path(directory)), run, asked["storm"], asked["idle"]).play()
+        servers = Servers(Path(product), Path(libraries), Path(directory))
+        Scenario(servers, run, asked["storm"], asked["idle"], asked["groups"]).play()
     except (LabError, OSError, subprocess.CalledProcessError) as error:
         run.failures.append(str(error))
     (Path(directory) / "run.json").write_text(json.dumps(asdict(run)))

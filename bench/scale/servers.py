@@ -13,11 +13,12 @@ from pathlib import Path
 from typing import Any
 
 from harness.commands import LabError, last_lines, wait_until
+from lab import postgresql_programs
 from scale import fleet
 from scale.fleet import REAL, STAND_IN_PORT, Cluster
 
-API = "http://127.0.0.1:7400"
-ETCD_PORT = 2379
+API_PORT, CLUSTER_PORT = 7400, 25520  # of orchestrator 0
+ETCD_PORT, JOURNAL_PORT = 2379, 5499
 JVM = "-Xmx2g -Xmn256m -XX:TieredStopAtLevel=1"  # as docs/orchestrators.md#sizing recommends for one core
 
 
@@ -36,20 +37,27 @@ def own_group() -> None:
         group.write_text(str(niceness))
 
 
-def fetch(path: str) -> bytes:
-    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(API + path, timeout=60) as response:
+def fetch(path: str, orchestrator: int = 0) -> bytes:
+    url = f"http://127.0.0.1:{API_PORT + orchestrator}{path}"
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=60) as response:
         return bytes(response.read())
 
 
-def get(path: str) -> Any:  # noqa: ANN401
-    return json.loads(fetch(path))
+def get(path: str, orchestrator: int = 0) -> Any:  # noqa: ANN401
+    return json.loads(fetch(path, orchestrator))
 
 
-def is_ready() -> bool:
+def is_ready(orchestrator: int) -> bool:
     try:
-        return bool(fetch("/readyz"))
+        return bool(fetch("/readyz", orchestrator))
     except OSError:
         return False
+
+
+def supervised(pids: Sequence[int]) -> list[int]:
+    """How many stand-in clusters each of these orchestrators is connected to."""
+    sockets = subprocess.check_output(["ss", "-Htnp", "state", "established", f"dport = {STAND_IN_PORT}"], text=True)
+    return [sockets.count(f"pid={pid},") // len(fleet.MEMBERS) for pid in pids]
 
 
 class Servers:
@@ -89,7 +97,7 @@ class Servers:
         (here / "real.yml").write_text(fleet.inventory([REAL], ["pg_parameters: { shared_buffers: 64MB }"]))
         variables = [f"ansible_port: {STAND_IN_PORT}", f"pg_rto: {rto_s}"]
         (here / "fleet.yml").write_text(fleet.inventory(clusters, variables))
-        (here / "matriarch.conf").write_text(f"""\
+        (here / "matriarch-0.conf").write_text(f"""\
 matriarch.data-directory = "{here}/server"
 matriarch.journal.url = "jdbc:h2:file:{here}/server/journal"
 matriarch.etcd.endpoints = ["http://127.0.0.1:{ETCD_PORT}"]
@@ -104,6 +112,24 @@ matriarch.node.base-directory = "{here}/nodes"
         self.start("etcd", "etcd", "--data-dir", str(here / "etcd"))
         self.await_port("sshd", REAL.addresses[0], 22)
         self.await_port("etcd", "127.0.0.1", ETCD_PORT)
+
+    def share_journal(self) -> None:
+        """Starts a PostgreSQL for the journal, and configures orchestrators 0 and 1 for it."""
+        here = self.directory
+        data, programs = str(here / "nodes" / "journal"), postgresql_programs()
+        account = ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups"]
+        self.start("journal", *account, str(programs / "initdb"), "--auth=trust", "--encoding=UTF8", data).wait()
+        self.start("journal", *account, str(programs / "postgres"), "-D", data, "-k", data, "-p", str(JOURNAL_PORT))
+        self.await_port("journal", "127.0.0.1", JOURNAL_PORT)
+        common = (here / "matriarch-0.conf").read_text()
+        for number in (0, 1):
+            (here / f"matriarch-{number}.conf").write_text(f"""{common}\
+matriarch.data-directory = "{here}/server-{number}"
+matriarch.journal {{ url = "jdbc:postgresql://127.0.0.1:{JOURNAL_PORT}/postgres", user = postgres }}
+matriarch.http.listen = "127.0.0.1:{API_PORT + number}"
+matriarch.cluster.listen = "127.0.0.1:{CLUSTER_PORT + number}"
+matriarch.cluster.seeds = ["127.0.0.1:{CLUSTER_PORT}", "127.0.0.1:{CLUSTER_PORT + 1}"]
+""")
 
     def write_aot_cache(self) -> None:
         """As the launcher does after a build; it shortens the start of every client command."""
@@ -149,12 +175,14 @@ matriarch.node.base-directory = "{here}/nodes"
             subprocess.run(["iptables", "-A", "INPUT", "-m", "iprange", side, hosts, "-j", "DROP"], check=True)
         self.counters([cluster.primary for cluster in clusters])
 
-    def start_orchestrator(self) -> subprocess.Popen[bytes]:
+    def start_orchestrator(self, number: int = 0, group: str = "/dev/null") -> subprocess.Popen[bytes]:
+        name, configuration = f"server{number or ''}", self.directory / f"matriarch-{number}.conf"
         command = ["taskset", "--cpu-list", str(self.core), "chrt", "--batch", "0"]
-        command += [str(self.product / "matriarch"), "server", "--config", str(self.directory / "matriarch.conf")]
-        server = self.start("server", *command, java_options=f"{JVM} {os.environ.get('JAVA_OPTS', '')}")
-        if not wait_until(lambda: server.poll() is not None or is_ready(), 180, 0.25) or server.poll() is not None:
-            raise LabError(f"the orchestrator is not ready: {last_lines((self.directory / 'server.log').read_text())}")
+        command += [str(self.product / "matriarch"), "server", "--config", str(configuration)]
+        server = self.start(name, *command, java_options=f"{JVM} {os.environ.get('JAVA_OPTS', '')}")
+        Path(group).write_text(str(server.pid))
+        if not wait_until(lambda: server.poll() is not None or is_ready(number), 180, 0.25) or server.returncode:
+            raise LabError(f"the orchestrator is not ready: {last_lines((self.directory / f'{name}.log').read_text())}")
         return server
 
     def command(self, name: str, *arguments: str) -> float:

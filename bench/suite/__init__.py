@@ -1,0 +1,1 @@
+"""Runs every benchmark, and writes the tables of docs/benchmarks.md."""

@@ -1,0 +1,21 @@
+"""The generated parts of a Markdown page. Each stands between `<!-- NAME -->` and `<!-- end -->`."""
+
+import re
+from collections.abc import Mapping
+
+from harness.commands import LabError
+
+
+def table_in(output: str) -> str:
+    """With the remarks below it."""
+    found = re.search(r"(?ms)^\|.*", output)
+    return found[0].strip() if found else ""
+
+
+def filled(page: str, parts: Mapping[str, str]) -> str:
+    for name, text in parts.items():
+        found = re.search(rf"(?s)<!-- {re.escape(name)} -->\n((?:(?!<!--).)*)<!-- end -->", page)
+        if not found:
+            raise LabError(f"the page needs <!-- {name} --> on a line of its own, and then <!-- end -->")
+        page = f"{page[: found.start(1)]}{text}\n{page[found.end(1) :]}"
+    return page
