@@ -109,7 +109,8 @@ final class IdleWatch implements NewsListener {
             return false;
         }
         seen = next;
-        lent.stall().wrote(now);
+        // A pause that ends in heartbeats still holds back a decision on the reports behind them.
+        var _ = lent.stall().isCatchingUp(now);
         if (lent.state().isLedBy(id)) {
             keep(lent, DecisionContext.preview(lent.state(), next, now));
         }

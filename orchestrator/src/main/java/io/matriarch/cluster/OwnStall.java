@@ -34,7 +34,7 @@ final class OwnStall {
         return false;
     }
 
-    /** A write to the journal may take long, and the actor has its own way to catch up after that. So has {@link IdleWatch}. */
+    /** A write to the journal may take long, and the actor has its own way to catch up after that. */
     void wrote(Instant now) {
         ranAt = now;
     }

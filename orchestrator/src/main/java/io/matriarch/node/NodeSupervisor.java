@@ -448,8 +448,8 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     private void onLost(Reach reach, String why) {
         closeLink();
-        // A host that is down is found as soon as it has booted.
-        backoff = (hasWaitedForHost && reach == Reach.HOST_UNREACHABLE && state instanceof State.Connecting
+        // A host that is down is found as soon as it has booted. A busy one keeps its pauses.
+        backoff = (hasWaitedForHost && why.contains("No route to host") && state instanceof State.Connecting
                         ? Backoff.NONE
                         : backoff)
                 .afterFailure();

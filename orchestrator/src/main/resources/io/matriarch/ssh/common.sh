@@ -72,8 +72,8 @@ tell_socket() {
 # Whether directory $1 matches its SHA256SUMS.
 # SHA-256 takes seconds before each start of the agent. Once it has matched, CRCs show any damage.
 is_intact() (
-    cd "$1" && crcs=$(cut -c 67- SHA256SUMS | tr '\n' '\0' | xargs -0 cksum SHA256SUMS) || exit 1
-    [ "$crcs" != "$(cat CRCS)" ] || exit 0
+    cd "$1" || exit 1
+    if crcs=$(cut -c 67- SHA256SUMS | tr '\n' '\0' | xargs -0 cksum SHA256SUMS) && [ "$crcs" = "$(cat CRCS)" ]; then exit 0; fi
     sha256sum --status --check SHA256SUMS || exit 1
     printf '%s\n' "$crcs" >CRCS || :
 ) 2>/dev/null

@@ -58,7 +58,11 @@ final class FakeConnector implements NodeConnector {
         }
 
         void lose(Reach reach) {
-            listener.accept(new LinkEvent.Lost(reach, "so it was told"));
+            lose(reach, "so it was told");
+        }
+
+        void lose(Reach reach, String why) {
+            listener.accept(new LinkEvent.Lost(reach, why));
         }
 
         @Override

@@ -86,7 +86,7 @@ class NodeSupervisorTest {
             link(attempt).progress("connecting");
             parent.expectMessage(new NodeNews.Progress(INSTANCE, "connecting"));
             time.timePasses(Duration.ofSeconds(3));
-            link(attempt).lose(Reach.HOST_UNREACHABLE);
+            link(attempt).lose(Reach.HOST_UNREACHABLE, "connecting failed: No route to host");
             parent.receiveMessage();
             time.timePasses(Duration.ofMillis(100));
         }

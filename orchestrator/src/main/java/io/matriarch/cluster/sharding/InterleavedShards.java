@@ -14,7 +14,7 @@ import scala.jdk.javaapi.CollectionConverters;
 /**
  * Akka's allocation, which evens out the number of shards, with another choice of those that move. Names that differ in their digits hash to
  * neighboring shards, so a run of shards can hold most of a fleet, while every second one holds half of it. The hash itself has to stay:
- * shards remember their entities, and orchestrators of two versions run side by side.
+ * shards remember their entities, and orchestrators of two versions run side by side. The interface is internal to Akka; no public one passes on the actor system.
  */
 final class InterleavedShards implements ShardCoordinator.ActorSystemDependentAllocationStrategy {
 

@@ -32,7 +32,7 @@ public final class OwnWal {
     private static final Duration WHOLE_SCAN = Duration.ofDays(1);
 
     /** Long enough for the steps before one rewind to share a reading. */
-    private static final Duration SURVEY_HOLDS = Duration.ofSeconds(10);
+    private static final Duration SURVEY_HOLDS = Duration.ofSeconds(2);
 
     private static final Duration REHEARSAL = Duration.ofMillis(200);
 

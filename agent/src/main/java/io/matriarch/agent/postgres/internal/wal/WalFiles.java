@@ -182,7 +182,7 @@ public final class WalFiles {
     }
 
     /** Whether every record is whole from the first that begins in {@code segment} to {@code limit}. */
-    public boolean isWhole(ControlFile control, long segment, Lsn limit) throws IOException {
+    public boolean isWhole(ControlFile control, long segment, Lsn limit) {
         try (var pages = new WalPages(data.resolve("pg_wal"), historyOnDisk(data, control.timeline()), control)) {
             for (var position = segment * control.segmentBytes();
                     position < limit.value();
@@ -193,10 +193,13 @@ public final class WalFiles {
                     return first.isPresent()
                             && new WalRecords(pages)
                                     .from(new Lsn(first.get()), limit)
-                                    .covers(limit);
+                                    .end()
+                                    .isAtLeast(limit);
                 }
             }
             return true;
+        } catch (IOException unreadable) {
+            return false;
         }
     }
 }
