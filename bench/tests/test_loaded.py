@@ -44,6 +44,7 @@ class ReportTest(unittest.TestCase):
                 "| host lost: outage for a libpq client, s | 4.00 | timeout |  |",
                 "| host lost: acknowledged writes lost | 0 | 3 |  |",
                 "| host lost: all standbys streaming, s | 8.0 | timeout |  |",
+                "| host lost: from its boot until it streams, s | 6.0 | timeout |  |",
                 "| steady TPS | 970 | 1,000 | 0.97 |",
                 "| needless failovers | 0 | 2 |  |",
             ],
