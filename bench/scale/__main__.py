@@ -33,7 +33,7 @@ Fails if a healthy cluster changes its primary. All addresses are on loopback, i
 EXAMPLES = """\
 examples:
   bench/fleet --clusters 100
-  bench/fleet --clusters 400 --orchestrators 2 --unreachable 0
+  bench/fleet --clusters 150 --orchestrators 2 --unreachable 0
   bench/fleet --clusters 20 --storm 10 --unreachable 0 --product old.jar"""
 
 

@@ -24,8 +24,8 @@ BENCHMARKS = {
     "years": "years --out",
     "footprint": "footprint --only matriarch-async,patroni-fast --settle 240 --out",
     "scrape": "scrape --samples 3",
-    "fleet": "fleet --clusters 100 1000 --unreachable 0 --out",
-    "spread": "fleet --clusters 300 --orchestrators 2 --unreachable 0 --out",
+    "fleet": "fleet --clusters 100 400 --unreachable 0 --out",
+    "spread": "fleet --clusters 150 --orchestrators 2 --unreachable 0 --out",
 }
 PAGE = HOME / "docs" / "benchmarks.md"
 QUIET_CORES = 0.15
