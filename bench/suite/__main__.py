@@ -34,7 +34,7 @@ Runs the benchmarks that have no result for this commit, one at a time, each onc
 one, it writes the tables of docs/benchmarks.md. Commits that change only the docs keep the results. Needs root."""
 EXAMPLES = """\
 examples:
-  bench/all                       about three hours; Ctrl-C and run it again to resume
+  bench/all                       takes hours; Ctrl-C and run it again to resume
   bench/all --only fleet,spread"""
 
 
