@@ -118,7 +118,9 @@ public final class RewindWal implements AutoCloseable {
         }
         var surveyed =
                 Math.min(forkSegment, WalFiles.recoveryStart(data, control).value() / segmentBytes + 1);
-        reusedFrom = new WalFiles(data).isWhole(control, first, new Lsn(surveyed * segmentBytes)) ? first : surveyed;
+        reusedFrom = new WalFiles(data).isWhole(control, first, new Lsn(surveyed * segmentBytes))
+                ? first
+                : Math.max(first, surveyed);
         LOG.info("{} WAL segments before the divergence need no copy", forkSegment - reusedFrom);
     }
 
