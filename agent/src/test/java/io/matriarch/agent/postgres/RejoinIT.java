@@ -50,9 +50,9 @@ class RejoinIT {
         try (var herd = herd(ClusterSettings.defaults())) {
             var former = herd.member(1);
             var leader = herd.member(2);
-            for (var member : List.of(former, leader)) {
-                member.execute("SELECT pg_create_physical_replication_slot('keeps', true)");
-            }
+            // The names differ, because a standby's agent copies the primary's slots.
+            former.execute("SELECT pg_create_physical_replication_slot('on_former', true)");
+            leader.execute("SELECT pg_create_physical_replication_slot('on_leader', true)");
             writeSegments(former, 2);
             var wal = former.home().data().resolve("pg_wal");
             var common = wal.resolve(former.query("SELECT pg_walfile_name(pg_current_wal_insert_lsn())"));
