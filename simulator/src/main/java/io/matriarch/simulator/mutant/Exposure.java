@@ -10,6 +10,7 @@ import io.matriarch.simulator.time.Chance;
 import io.matriarch.simulator.trial.TrialSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /** What has to go wrong for a planted bug to show. */
 sealed interface Exposure {
@@ -20,6 +21,11 @@ sealed interface Exposure {
     /** What the clusters are like that it happens to. */
     default TrialSettings settings(TrialSettings usual) {
         return usual;
+    }
+
+    /** The seeds of its trials, in the order in which they run. */
+    default LongStream seeds(int count) {
+        return LongStream.rangeClosed(1, count);
     }
 
     /** A profile of the simulator, by its name. */
@@ -51,6 +57,14 @@ sealed interface Exposure {
         @Override
         public FaultPlan plan(TrialSettings settings, long seed) {
             return stored().plan();
+        }
+
+        /** A seed also draws the members' tags, so the plan's own seed is the most likely to show its bug. */
+        @Override
+        public LongStream seeds(int count) {
+            return LongStream.concat(stored().seed().stream(), Exposure.super.seeds(count))
+                    .distinct()
+                    .limit(count);
         }
     }
 

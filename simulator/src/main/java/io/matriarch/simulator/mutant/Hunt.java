@@ -17,36 +17,37 @@ final class Hunt {
     }
 
     MutantOutcome run() {
-        var digests = new long[mutant.mostSeeds()];
-        for (var seed = 1; seed <= digests.length; seed++) {
-            var trace = mutated.run(seed);
-            digests[seed - 1] = trace.digest();
+        var seeds = mutant.exposure().seeds(mutant.mostSeeds()).toArray();
+        var digests = new long[seeds.length];
+        for (var trial = 0; trial < seeds.length; trial++) {
+            var trace = mutated.run(seeds[trial]);
+            digests[trial] = trace.digest();
             if (!trace.breaches().isEmpty()) {
-                var caught = judge(trace, seed);
+                var caught = judge(trace, seeds[trial], trial + 1);
                 if (caught.isPresent()) {
                     return caught.get();
                 }
             }
         }
-        return differs(digests)
+        return differs(seeds, digests)
                 ? new MutantOutcome.Survived(digests.length)
                 : new MutantOutcome.NotExercised(digests.length);
     }
 
     /** The same trial without the mutant: what goes wrong there, too, is not the mutant's doing. */
-    private Optional<MutantOutcome> judge(MutantTrials.Trace trace, int seed) {
+    private Optional<MutantOutcome> judge(MutantTrials.Trace trace, long seed, int trials) {
         var without = baseline.run(seed);
         var usual =
                 without.breaches().stream().map(MutantTrials.Breach::invariant).collect(Collectors.toSet());
         return trace.breaches().stream()
                 .filter(breach -> !usual.contains(breach.invariant()))
                 .findFirst()
-                .map(breach -> new MutantOutcome.Caught(breach.invariant(), breach.what(), seed, seed));
+                .map(breach -> new MutantOutcome.Caught(breach.invariant(), breach.what(), seed, trials));
     }
 
-    private boolean differs(long[] digests) {
-        for (var seed = 1; seed <= digests.length; seed++) {
-            if (baseline.run(seed).digest() != digests[seed - 1]) {
+    private boolean differs(long[] seeds, long[] digests) {
+        for (var trial = 0; trial < seeds.length; trial++) {
+            if (baseline.run(seeds[trial]).digest() != digests[trial]) {
                 return true;
             }
         }
