@@ -18,13 +18,13 @@ BENCHMARKS = {
     "failover": "failover --load --only matriarch-async,patroni-fast,matriarch-quorum,patroni-sync"
     " --faults switchover,postmaster,host --scale 10 --rate 150 --warm-up 30 --steady 50 --out",
     "cold": "cold --clusters 3 --out",
-    "operations": "maintenance",
+    "operations": "maintenance --only matriarch-async,patroni-fast --scale 20 --rate 50",
     "reboots": "maintenance --reboots",
-    "backups": "backups --only backup,restore,archive,drill --out",
+    "backups": "backups --only backup,restore,archive,drill --scale 68 --out",
     "years": "years --out",
     "footprint": "footprint --only matriarch-async,patroni-fast --settle 240 --out",
     "scrape": "scrape --samples 3",
-    "fleet": "fleet --clusters 100 400 --unreachable 0 --out",
+    "fleet": "fleet --clusters 100 200 --unreachable 0 --out",
     "spread": "fleet --clusters 150 --orchestrators 2 --unreachable 0 --out",
 }
 PAGE = HOME / "docs" / "benchmarks.md"
