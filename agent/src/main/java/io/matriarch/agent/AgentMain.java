@@ -174,6 +174,7 @@ public final class AgentMain {
             // know.
             TimeZone.setDefault(TimeZone.getTimeZone(ZoneOffset.UTC));
             HeapTrimmer.start(Pause.real());
+            server.finishRewind();
             server.certify();
             server.handsOff(config.keepsHandsOff());
             server.guardDisks();

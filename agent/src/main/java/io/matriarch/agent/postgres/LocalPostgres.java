@@ -235,6 +235,11 @@ public final class LocalPostgres implements PostgresServer {
         canaries = new Canaries(() -> new Sql(() -> superuser(), ticker), ticker);
     }
 
+    /** For a new agent, before any other work: the last one may have died right after pg_rewind. */
+    public void finishRewind() {
+        rejoining.finishRewind();
+    }
+
     /** Makes the certificate that clients are shown, unless it is there: a pooler needs it before there is a server. */
     public void certify() throws IOException {
         installation.certify(settings);

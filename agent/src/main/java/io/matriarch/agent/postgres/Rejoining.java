@@ -17,6 +17,7 @@ import io.matriarch.agent.postgres.internal.wal.LeaderHistory;
 import io.matriarch.agent.postgres.internal.wal.OwnWal;
 import io.matriarch.agent.postgres.internal.wal.Quarantine;
 import io.matriarch.agent.postgres.internal.wal.Rewind;
+import io.matriarch.agent.postgres.internal.wal.WalFiles;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
@@ -38,6 +39,8 @@ final class Rejoining {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(100);
+
+    private static final String PRESERVED = "wal";
 
     private final Home home;
     private final ServerFiles files;
@@ -144,10 +147,7 @@ final class Rejoining {
             Lsn fork, Upstream leader, LeaderHistory history, ServerSettings settings, Programs programs)
             throws IOException {
         var control = inspection.control();
-        // Hard links need the file system of the WAL.
-        var link = home.data().resolve("pg_wal");
-        var real = (Files.isSymbolicLink(link) ? link : home.data()).toRealPath();
-        var aside = new DataReplacement(files.mayRename(real) ? real : home.data(), files).fresh("wal");
+        var aside = besideWal().fresh(PRESERVED);
         var layout = new DataLayout(home.data(), files);
         var links = layout.foreignLinks();
         try (var common = new RewindWal(home.data(), aside, files, fork, control.segmentBytes())) {
@@ -168,13 +168,41 @@ final class Rejoining {
                     configuration.connectionTo(leader) + " dbname=" + Configuration.SUPERUSER,
                     programs,
                     configuration.restoreCommand().isPresent(),
-                    common.launcher());
+                    common.launcher(home.directory()));
             if (outcome instanceof Outcome.Done) {
                 common.putBack(inspection.control());
             }
             return outcome;
         } finally {
             layout.relink(links);
+        }
+    }
+
+    /** Hard links need the file system of the WAL. */
+    private DataReplacement besideWal() throws IOException {
+        var link = home.data().resolve("pg_wal");
+        var real = (Files.isSymbolicLink(link) ? link : home.data()).toRealPath();
+        return new DataReplacement(files.mayRename(real) ? real : home.data(), files);
+    }
+
+    /** Puts back what recovery needs of the WAL that an earlier agent has preserved, and deletes the rest. */
+    void finishRewind() {
+        try {
+            if (!Files.exists(home.data())) {
+                return;
+            }
+            var aside = besideWal().unfinished(PRESERVED);
+            if (!Files.isDirectory(aside)) {
+                return;
+            }
+            if (!rewind.wasInterrupted() && Files.exists(home.data().resolve("backup_label"))) {
+                var control = inspection.control();
+                var start = WalFiles.recoveryStart(home.data(), control);
+                new RewindWal(home.data(), aside, files, start, control.segmentBytes()).putBack(control);
+            }
+            files.deleteTree(aside);
+        } catch (IOException e) {
+            LOG.warn("cannot put back the WAL that was preserved for pg_rewind: {}", e.toString());
         }
     }
 

@@ -91,6 +91,25 @@ class RejoinIT {
     }
 
     @Test
+    void aRewindBeforeTheNewPrimaryHasMadeItsSlotsReservesTheWalFromBeforeThePromotion() {
+        try (var herd = herd(ClusterSettings.defaults())) {
+            var former = herd.member(1);
+            var leader = herd.member(2);
+            Herd.assertDone(leader.server().promote(Herd.LIMIT));
+            leader.execute("INSERT INTO t VALUES ('new')", "CHECKPOINT");
+            former.execute("INSERT INTO t VALUES ('lost')");
+            Herd.assertDone(former.server().kill());
+            var start = "SELECT restart_lsn FROM pg_replication_slots WHERE slot_name = ";
+            var beforePromotion = leader.query(start + "'matriarch_promotion'");
+
+            Herd.assertDone(former.server().rewindTo(leader.asUpstream()));
+            Herd.assertDone(leader.server().converge());
+
+            assertThat(leader.query(start + "'pg_herd_1'")).isEqualTo(beforePromotion);
+        }
+    }
+
+    @Test
     void theNewPrimaryKeepsTheWalThatTheShutdownOfTheFormerHasRemoved() {
         try (var herd = herd(ClusterSettings.defaults())) {
             diverge(herd);
@@ -115,7 +134,16 @@ class RejoinIT {
             Herd.assertDone(former.server().kill());
             Herd.assertDone(former.server().rewindTo(leader.asUpstream()));
             var second = "%s%08X".formatted(redo.substring(0, 16), Long.parseLong(redo.substring(16), 16) + 1);
-            Files.delete(former.home().data().resolve("pg_wal").resolve(second));
+            var segment = former.home().data().resolve("pg_wal").resolve(second);
+
+            // As an agent leaves it that dies right after pg_rewind.
+            var aside = Files.createDirectory(former.home().data().resolveSibling("data.new-wal"));
+            Files.move(segment, aside.resolve(second));
+            former.server().finishRewind();
+            assertThat(segment).exists();
+            assertThat(aside).doesNotExist();
+
+            Files.delete(segment);
 
             assertThat(former.server().fitFor(leader.asUpstream())).isInstanceOf(Fit.WalRemoved.class);
             Herd.assertDone(former.server().startStandby(leader.asUpstream()));

@@ -40,6 +40,11 @@ public final class DataReplacement {
     /** A name for a directory to build in; earlier attempts that did not get finished are deleted. */
     public Path fresh(String stamp) throws IOException {
         deleteUnfinished();
+        return unfinished(stamp);
+    }
+
+    /** The name that {@link #fresh} gives. */
+    public Path unfinished(String stamp) {
         return sibling(NEW, stamp);
     }
 

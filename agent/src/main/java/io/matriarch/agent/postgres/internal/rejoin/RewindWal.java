@@ -129,9 +129,9 @@ public final class RewindWal implements AutoCloseable {
         return aside.resolve(name).toFile().length() == segmentBytes;
     }
 
-    /** The words to put before pg_rewind. */
-    public List<String> launcher() {
-        return new RewindFilter(withoutTimeline(reusedFrom), withoutTimeline(forkSegment)).launcher(aside);
+    /** The words to put before pg_rewind. Programs have to be allowed in {@code directory}. */
+    public List<String> launcher(Path directory) {
+        return new RewindFilter(withoutTimeline(reusedFrom), withoutTimeline(forkSegment)).launcher(directory);
     }
 
     private String withoutTimeline(long segment) {

@@ -442,6 +442,8 @@ public record Configuration(
             case StartAs.Primary() -> {}
             case StartAs.RewindTarget() -> {
                 values.put("wal_keep_size", Integer.MAX_VALUE + "MB");
+                // ALTER SYSTEM can override that. A recycled segment would then change under its hard link.
+                values.put("wal_recycle", "off");
                 restoreCommand.ifPresent(command -> values.put("restore_command", command));
             }
             case StartAs.StandbyOfNobody() -> beLate(values);

@@ -39,7 +39,7 @@ public final class PromotionSlot {
      * Makes a member's slot as a copy, unless that has used up half of {@code max_slot_wal_keep_size} already: a slot that is invalidated
      * soon keeps less than one that begins now.
      */
-    static SqlStep copyAs(String slot) {
+    public static SqlStep copyAs(String slot) {
         return new SqlStep("slot " + slot, """
                 SELECT pg_catalog.pg_copy_physical_replication_slot(slot_name, %1$s, false) FROM pg_catalog.pg_replication_slots
                 WHERE slot_name = '%2$s' AND restart_lsn IS NOT NULL

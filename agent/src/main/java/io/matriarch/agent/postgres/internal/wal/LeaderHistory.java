@@ -11,7 +11,9 @@ import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ReplicationLogin;
 import io.matriarch.agent.postgres.internal.server.ServerTls;
 import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.server.SqlStep;
 import io.matriarch.agent.postgres.internal.server.SuperuserSession;
+import io.matriarch.agent.postgres.internal.slot.PromotionSlot;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
@@ -113,7 +115,11 @@ public final class LeaderHistory implements AutoCloseable {
                 if (keeps.isPresent() && !keeps.get()) {
                     statement.execute("DROP_REPLICATION_SLOT " + Quoting.identifier(slot));
                 }
-                if (!keeps.orElse(false)) {
+                if (!keeps.orElse(false) && !isStandby(connection)) {
+                    // Fails if the primary's agent does the same, or drops the original, at this moment.
+                    var _ = SqlStep.execute(connection, List.of(PromotionSlot.copyAs(slot)));
+                }
+                if (keepsWal(connection, slot).isEmpty()) {
                     statement.execute("CREATE_REPLICATION_SLOT " + Quoting.identifier(slot) + " PHYSICAL"
                             + (isStandby(connection) ? "" : " RESERVE_WAL"));
                 }
