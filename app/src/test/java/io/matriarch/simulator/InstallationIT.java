@@ -118,7 +118,12 @@ final class InstallationIT {
     }
 
     private static List<String> metricsIn(String text) {
-        return METRIC.matcher(text).results().map(MatchResult::group).distinct().toList();
+        var withoutLabelValues = text.replaceAll("\"[^\"]*\"", "");
+        return METRIC.matcher(withoutLabelValues)
+                .results()
+                .map(MatchResult::group)
+                .distinct()
+                .toList();
     }
 
     /** A rolling restart ends with a switchover, too. Also those who have stayed where they were when the leader went the first time. */
