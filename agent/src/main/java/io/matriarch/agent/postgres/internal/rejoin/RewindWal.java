@@ -94,6 +94,7 @@ public final class RewindWal implements AutoCloseable {
                     Files.createLink(aside.resolve(file.getFileName()), file);
                 }
             }
+            ServerFiles.sync(aside);
         } catch (IOException e) {
             LOG.warn(
                     "cannot preserve WAL across pg_rewind, so recovery must fetch it from the primary or the archive: {}",

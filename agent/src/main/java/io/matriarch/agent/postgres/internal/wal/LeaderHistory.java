@@ -113,7 +113,11 @@ public final class LeaderHistory implements AutoCloseable {
             var keeps = keepsWal(connection, slot);
             try (var statement = connection.createStatement()) {
                 if (keeps.isPresent() && !keeps.get()) {
-                    statement.execute("DROP_REPLICATION_SLOT " + Quoting.identifier(slot));
+                    // The primary's agent may have replaced it since.
+                    statement.execute("""
+                            SELECT pg_catalog.pg_drop_replication_slot(slot_name) FROM pg_catalog.pg_replication_slots
+                            WHERE slot_name = %s AND NOT active AND coalesce(wal_status IN ('unreserved', 'lost'), true)
+                            """.formatted(Quoting.literal(slot)));
                 }
                 if (!keeps.orElse(false) && !isStandby(connection)) {
                     // Fails if the primary's agent does the same, or drops the original, at this moment.
