@@ -21,7 +21,6 @@ BENCHMARKS = {
     "operations": "maintenance --only matriarch-async,patroni-fast --scale 20 --rate 50",
     "reboots": "maintenance --reboots",
     "backups": "backups --only backup,restore,archive,drill --scale 68 --out",
-    "years": "years --out",
     "footprint": "footprint --only matriarch-async,patroni-fast --settle 240 --out",
     "scrape": "scrape --samples 3",
     "fleet": "fleet --clusters 100 200 --unreachable 0 --out",

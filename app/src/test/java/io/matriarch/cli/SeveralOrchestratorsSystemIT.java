@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Two orchestrators with real etcd, PostgreSQL and agents. Prints the times that docs/benchmarks.md quotes. Needs root. */
+/** Two orchestrators with real etcd, PostgreSQL and agents. Prints how long each takeover lasts. Needs root. */
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set in @BeforeAll
