@@ -110,15 +110,13 @@ public final class ServerFiles {
         return Files.exists(file) && Arrays.equals(Files.readAllBytes(file), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Makes an empty file that somebody is waiting for; it may be lost with the power, as the one who waits is. */
+    /**
+     * Creates an empty file, without waiting for the disk. It has its owner before it gets its name, because a standby exits if it finds
+     * a history file that it cannot read.
+     */
     public void touch(Path file) throws IOException {
         if (!Files.exists(file)) {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            try {
-                account.own(file);
-            } catch (NoSuchFileException consumed) {
-                // PostgreSQL removes a promote file, and renames an archive status, as soon as it sees one.
-            }
+            Files.move(fresh(file, ""), file, StandardCopyOption.ATOMIC_MOVE);
         }
     }
 
