@@ -21,6 +21,9 @@ import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
+import io.matriarch.protocol.event.ClusterAdopted;
+import io.matriarch.protocol.evidence.Evidence;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -109,6 +112,20 @@ final class GivenUpWalTest {
                 new PromotionStarted(new OperationId("promotion"), SECOND, instance(1), upstream, "declared", AT));
 
         assertThat(ranges(promoted(state, 5))).isEqualTo("1-4@0/0");
+    }
+
+    @Test
+    void aPromotionSparesTheTimelineThatWasAdoptedWithoutSomeMembers() {
+        var upstream = new UpstreamSpec(new NodeAddress("10.20.0.1"), 5432);
+        var found = aStandbyClusterOf(upstream).state();
+        var forced = new ClusterAdopted(instance(1), new Epoch(1), new Epoch(1), found.system().orElseThrow(), new Timeline(3),
+                Optional.empty(), found.standbys(), List.of(), Optional.of(upstream), false, false, List.of(), Optional.empty(),
+                List.of(new Evidence.OrderedByOperator(true, AT)), AT);
+
+        var state = found.evolve(forced)
+                .evolve(new PromotionStarted(new OperationId("promotion"), SECOND, instance(1), upstream, "declared", AT));
+
+        assertThat(ranges(promoted(state, 5))).isEqualTo("4-4@0/0");
     }
 
     @Test

@@ -12,6 +12,8 @@ import io.matriarch.protocol.internal.discard.FoundHistory;
 import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteSwitch;
+import io.matriarch.protocol.id.Lsn;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -50,7 +52,9 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
         }
         var leader = before.leader().get();
         if (before.isStandby()) {
-            return known.withTimelines(leader.timeline().value(), GivenUp.OPEN);
+            var timeline = leader.timeline().value();
+            var sparesTimeline = known.ranges().contains(new GivenUp.Range(timeline + 1, GivenUp.OPEN, Lsn.ZERO));
+            return sparesTimeline ? known : known.withTimelines(timeline, GivenUp.OPEN);
         }
         if (event instanceof FailoverStarted started) {
             return byFailover(known, leader, started);
@@ -82,7 +86,9 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
         var own = SiteRecord.of(next.settings()).generation() == 0
                 ? GivenUp.nothing(known.system())
                 : known.withoutOpenRanges();
-        return own.withTimelines(timeline, GivenUp.OPEN);
+        // A member that the adoption left out may have written the end of this timeline as the cluster's primary.
+        var leavesMembersOut = event instanceof ClusterAdopted adopted && isForced(adopted.evidence());
+        return own.withTimelines(leavesMembersOut ? timeline + 1 : timeline, GivenUp.OPEN);
     }
 
     /** A failover gives up what follows the candidate's position. Where that is not on the primary's timeline, it gives up all that the candidate lacks. */
@@ -105,9 +111,11 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
         return started.possibleLoss()
                         .filter(loss -> loss.atMostBytes().isEmpty())
                         .isPresent()
-                && started.evidence().stream()
-                        .anyMatch(
-                                evidence -> evidence instanceof Evidence.OrderedByOperator(var force, var _) && force);
+                && isForced(started.evidence());
+    }
+
+    private static boolean isForced(List<Evidence> evidence) {
+        return evidence.stream().anyMatch(fact -> fact instanceof Evidence.OrderedByOperator(var force, var _) && force);
     }
 
     /**
