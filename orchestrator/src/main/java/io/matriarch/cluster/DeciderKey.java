@@ -250,7 +250,8 @@ final class DeciderKey {
             return true;
         }
         if (reading.isEmpty()) {
-            return stored.orElse(state).epoch().isBefore(highestSeen)
+            // The last read may have shown the agents' new epoch, and the read of their log have failed.
+            return (state.epoch().isBefore(highestSeen) || stored.orElse(state).epoch().isBefore(highestSeen))
                     && state.leader().orElseThrow().epoch().isBefore(highestSeen);
         }
         var view = reading.get().view();
