@@ -113,6 +113,11 @@ final class RepairProgress {
     static void diskSpaceFreed(Turn turn) {
         if (turn.server.data().isPresent() && !turn.repair.mustClone()) {
             endBackoff(turn);
+            var failures = turn.repair.failures();
+            if (0 < failures && failures < HOPELESS && !turn.isToLead()) {
+                // Those failures say nothing about the data, so they do not count towards a clone.
+                turn.repair = Repair.none(turn.now).with(turn.repair.stall());
+            }
         }
     }
 
