@@ -340,7 +340,11 @@ public final class ClusterReactions {
         var known =
                 suspected.standstill().filter(s -> s.code().equals(wait.code())).isPresent();
         var isNews = !known && !wasRecordedLately(suspected, wait.code());
-        return isLong && isNews && !wait.code().equals(FailoverPolicy.ASKING)
+        var isUnexplained = !now.isBefore(since.plus(LONG_WAIT.multipliedBy(2)))
+                && suspected.suspicion()
+                        .filter(s -> s.standstills().isEmpty() && s.triedInVain().isEmpty() && !s.restartOrdered())
+                        .isPresent();
+        return isLong && isNews && (isUnexplained || !wait.code().equals(FailoverPolicy.ASKING))
                 ? List.of(new FailoverDeferred(
                         leader.epoch(), leader.instance(), wait.code(), wait.reason(), wait.evidence(), now))
                 : List.of();

@@ -292,7 +292,7 @@ final class AsyncFailover implements FailoverRule {
         if (mayWait && isWaitingForReports(newerThan)) {
             return wait(
                     ASKING,
-                    "the old primary can no longer accept writes; waiting for the standbys to report their WAL positions",
+                    "waiting for the standbys to report their WAL positions",
                     evidence,
                     Need.FRESH_REPORTS);
         }

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  */
 public final class FailoverPolicy {
 
-    /** The code of a wait for answers that are on their way: too short to be worth a record. */
+    /** The code of a wait for answers that are on their way. It is recorded only if no other event explains a long delay. */
     public static final String ASKING = FailoverRule.ASKING;
 
     private final ClusterState state;
