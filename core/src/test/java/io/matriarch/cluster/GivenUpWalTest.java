@@ -8,11 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.PromotionStarted;
+import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
@@ -21,10 +23,9 @@ import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
-import io.matriarch.protocol.event.ClusterAdopted;
-import io.matriarch.protocol.evidence.Evidence;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -115,15 +116,30 @@ final class GivenUpWalTest {
     }
 
     @Test
-    void aPromotionSparesTheTimelineThatWasAdoptedWithoutSomeMembers() {
+    void aPromotionSparesTheTimelineThatWasOnceAdoptedWithoutSomeMembers() {
         var upstream = new UpstreamSpec(new NodeAddress("10.20.0.1"), 5432);
         var found = aStandbyClusterOf(upstream).state();
-        var forced = new ClusterAdopted(instance(1), new Epoch(1), new Epoch(1), found.system().orElseThrow(), new Timeline(3),
-                Optional.empty(), found.standbys(), List.of(), Optional.of(upstream), false, false, List.of(), Optional.empty(),
-                List.of(new Evidence.OrderedByOperator(true, AT)), AT);
+        Function<Boolean, ClusterAdopted> adoption = forced -> new ClusterAdopted(
+                instance(1),
+                new Epoch(1),
+                new Epoch(1),
+                found.system().orElseThrow(),
+                new Timeline(3),
+                Optional.empty(),
+                found.standbys(),
+                List.of(),
+                Optional.of(upstream),
+                false,
+                false,
+                List.of(),
+                Optional.empty(),
+                List.of(new Evidence.OrderedByOperator(forced, AT)),
+                AT);
 
-        var state = found.evolve(forced)
-                .evolve(new PromotionStarted(new OperationId("promotion"), SECOND, instance(1), upstream, "declared", AT));
+        var state = found.evolve(adoption.apply(true))
+                .evolve(adoption.apply(false))
+                .evolve(new PromotionStarted(
+                        new OperationId("promotion"), SECOND, instance(1), upstream, "declared", AT));
 
         assertThat(ranges(promoted(state, 5))).isEqualTo("4-4@0/0");
     }

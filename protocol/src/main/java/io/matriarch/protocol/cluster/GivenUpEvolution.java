@@ -8,11 +8,11 @@ import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.SiteSwitchAdvanced;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.discard.FoundHistory;
 import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteSwitch;
-import io.matriarch.protocol.id.Lsn;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,8 +53,7 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
         var leader = before.leader().get();
         if (before.isStandby()) {
             var timeline = leader.timeline().value();
-            var sparesTimeline = known.ranges().contains(new GivenUp.Range(timeline + 1, GivenUp.OPEN, Lsn.ZERO));
-            return sparesTimeline ? known : known.withTimelines(timeline, GivenUp.OPEN);
+            return spares(timeline) ? known : known.withTimelines(timeline, GivenUp.OPEN);
         }
         if (event instanceof FailoverStarted started) {
             return byFailover(known, leader, started);
@@ -88,7 +87,15 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
                 : known.withoutOpenRanges();
         // A member that the adoption left out may have written the end of this timeline as the cluster's primary.
         var leavesMembersOut = event instanceof ClusterAdopted adopted && isForced(adopted.evidence());
-        return own.withTimelines(leavesMembersOut ? timeline + 1 : timeline, GivenUp.OPEN);
+        return own.withTimelines(leavesMembersOut || spares(timeline) ? timeline + 1 : timeline, GivenUp.OPEN);
+    }
+
+    /** Whether a forced adoption has begun the open range after that timeline. */
+    private boolean spares(int timeline) {
+        return before.givenUp()
+                .filter(known -> next.system().equals(Optional.of(known.system())))
+                .filter(known -> known.ranges().contains(new GivenUp.Range(timeline + 1, GivenUp.OPEN, Lsn.ZERO)))
+                .isPresent();
     }
 
     /** A failover gives up what follows the candidate's position. Where that is not on the primary's timeline, it gives up all that the candidate lacks. */
@@ -115,7 +122,8 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
     }
 
     private static boolean isForced(List<Evidence> evidence) {
-        return evidence.stream().anyMatch(fact -> fact instanceof Evidence.OrderedByOperator(var force, var _) && force);
+        return evidence.stream()
+                .anyMatch(fact -> fact instanceof Evidence.OrderedByOperator(var force, var _) && force);
     }
 
     /**
