@@ -95,6 +95,7 @@ public final class RewindWal implements AutoCloseable {
                 }
             }
             ServerFiles.sync(aside);
+            ServerFiles.sync(aside.resolve(".."));
         } catch (IOException e) {
             LOG.warn(
                     "cannot preserve WAL across pg_rewind, so recovery must fetch it from the primary or the archive: {}",

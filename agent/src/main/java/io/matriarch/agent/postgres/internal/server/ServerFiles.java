@@ -115,8 +115,19 @@ public final class ServerFiles {
      * a history file that it cannot read.
      */
     public void touch(Path file) throws IOException {
-        if (!Files.exists(file)) {
-            Files.move(fresh(file, ""), file, StandardCopyOption.ATOMIC_MOVE);
+        if (Files.exists(file)) {
+            return;
+        }
+        if (account.prefix().isEmpty()) {
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            return;
+        }
+        var fresh = fresh(file, "");
+        try {
+            // A rename would replace a file that PostgreSQL has written meanwhile.
+            Files.createLink(file, fresh);
+        } finally {
+            Files.delete(fresh);
         }
     }
 

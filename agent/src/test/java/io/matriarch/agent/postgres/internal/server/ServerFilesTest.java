@@ -20,7 +20,7 @@ class ServerFilesTest {
                 .isInstanceOf(UserPrincipalNotFoundException.class);
         assertThat(file).doesNotExist();
 
-        new ServerFiles(OsAccount.ofThisProcess()).touch(file);
+        new ServerFiles(OsAccount.switchingTo(System.getProperty("user.name"))).touch(file);
         assertThat(file).isEmptyFile();
         assertThat(directory.toFile().list()).containsExactly("00000002.history");
     }
