@@ -341,8 +341,10 @@ public final class ClusterReactions {
                 suspected.standstill().filter(s -> s.code().equals(wait.code())).isPresent();
         var isNews = !known && !wasRecordedLately(suspected, wait.code());
         var isUnexplained = !now.isBefore(since.plus(LONG_WAIT.multipliedBy(2)))
-                && suspected.suspicion()
-                        .filter(s -> s.standstills().isEmpty() && s.triedInVain().isEmpty() && !s.restartOrdered())
+                && suspected
+                        .suspicion()
+                        .filter(s ->
+                                s.standstills().isEmpty() && s.triedInVain().isEmpty() && !s.restartOrdered())
                         .isPresent();
         return isLong && isNews && (isUnexplained || !wait.code().equals(FailoverPolicy.ASKING))
                 ? List.of(new FailoverDeferred(

@@ -290,11 +290,7 @@ final class AsyncFailover implements FailoverRule {
         var ranking = rank(newerThan, lastKnownEnd(), mayLackBytes(), false);
         var mayWait = ranking.best().isEmpty() || now.isBefore(newerThan.plus(timings.evidenceWait()));
         if (mayWait && isWaitingForReports(newerThan)) {
-            return wait(
-                    ASKING,
-                    "waiting for the standbys to report their WAL positions",
-                    evidence,
-                    Need.FRESH_REPORTS);
+            return wait(ASKING, "waiting for the standbys to report their WAL positions", evidence, Need.FRESH_REPORTS);
         }
         var unbounded = LossBound.objection(state, leader, seen);
         if (ranking.best().isPresent() && unbounded.isPresent()) {

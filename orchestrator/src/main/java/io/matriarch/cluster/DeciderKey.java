@@ -251,7 +251,8 @@ final class DeciderKey {
         }
         if (reading.isEmpty()) {
             // The last read may have shown the agents' new epoch, and the read of their log have failed.
-            return (state.epoch().isBefore(highestSeen) || stored.orElse(state).epoch().isBefore(highestSeen))
+            return (state.epoch().isBefore(highestSeen)
+                            || stored.orElse(state).epoch().isBefore(highestSeen))
                     && state.leader().orElseThrow().epoch().isBefore(highestSeen);
         }
         var view = reading.get().view();
@@ -263,7 +264,7 @@ final class DeciderKey {
                 || (view.entries() > 0 && continues(state, sequence, view) && !JournalGap.exists(state, seen));
     }
 
-    /** Whether the actor may record and order anything now. Without etcd it may, since a primary then depends on it. */
+    /** Whether the actor may record and order anything now. Without etcd it may, since a primary then depends on it, unless agents are ahead. */
     boolean mayReact(ClusterState state, long sequence, Observations seen) {
         var hasAsked =
                 endedAt.filter(at -> !isOlder(at, ttl(state).plus(PATIENCE))).isPresent();

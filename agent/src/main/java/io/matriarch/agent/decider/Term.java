@@ -2,6 +2,7 @@ package io.matriarch.agent.decider;
 
 import io.matriarch.cluster.AgentReactions;
 import io.matriarch.failover.Assessment.Need;
+import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.DeciderProtocol;
@@ -120,7 +121,10 @@ final class Term {
     /** While a failover is refused or deferred for long, the reports that come anyway are enough. */
     private boolean mayAskAgain(ClusterState state) {
         var now = host.ticker().nanos();
-        if (state.standstill().isPresent() || now - askedAt < ASK_AGAIN_AFTER.toNanos()) {
+        var isStuck = state.standstill()
+                .filter(why -> !why.code().equals(FailoverPolicy.ASKING))
+                .isPresent();
+        if (isStuck || now - askedAt < ASK_AGAIN_AFTER.toNanos()) {
             return false;
         }
         askedAt = now;
