@@ -200,9 +200,7 @@ public final class TheBestIsPromoted implements Checker {
             Lsn fork,
             Predicate<InstanceId> surelyThere) {
         SortedMap<InstanceId, PostgresReport> known = new TreeMap<>();
-        scene.hearsay()
-                .known(orchestrator, moment)
-                .forEach((id, word) -> known.put(id, word.report().postgres()));
+        scene.hearsay().known(orchestrator, moment).forEach((id, word) -> known.put(id, serverOf(word.report())));
         // A primary with damaged WAL cannot be restarted instead, so only pg_rpo bounds what its successor lacks.
         var isDamaged = Optional.ofNullable(
                         scene.hearsay().known(orchestrator, moment).get(leader.instance()))
@@ -221,6 +219,17 @@ public final class TheBestIsPromoted implements Checker {
                 mustHave.filter(_ -> !isDamaged || chosen.equals(leader.instance())),
                 tried(),
                 surelyThere);
+    }
+
+    /** A standby that has just found its WAL damaged reports no position. Its agent says how far that WAL is readable. */
+    private static PostgresReport serverOf(AgentReport report) {
+        var server = report.postgres();
+        return report.storage()
+                .flatMap(StorageReport::damage)
+                .flatMap(WalDamage::readable)
+                .filter(_ -> server.position().isEmpty())
+                .map(server::at)
+                .orElse(server);
     }
 
     /** After a fork an orchestrator goes by the order of its journal, and the agents by their own decisions. */
