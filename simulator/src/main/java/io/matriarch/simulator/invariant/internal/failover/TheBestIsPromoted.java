@@ -200,7 +200,13 @@ public final class TheBestIsPromoted implements Checker {
             Lsn fork,
             Predicate<InstanceId> surelyThere) {
         SortedMap<InstanceId, PostgresReport> known = new TreeMap<>();
-        scene.hearsay().known(orchestrator, moment).forEach((id, word) -> known.put(id, serverOf(word.report())));
+        scene.hearsay()
+                .known(orchestrator, moment)
+                .forEach((id, word) -> known.put(
+                        id,
+                        id.equals(chosen)
+                                ? serverOf(word.report())
+                                : word.report().postgres()));
         // A primary with damaged WAL cannot be restarted instead, so only pg_rpo bounds what its successor lacks.
         var isDamaged = Optional.ofNullable(
                         scene.hearsay().known(orchestrator, moment).get(leader.instance()))
@@ -346,6 +352,13 @@ public final class TheBestIsPromoted implements Checker {
         if (choice.planned() && last != null && last.report().couldNotLead()) {
             return Optional.of(
                     "%s was chosen although it had reported that it cannot reach etcd".formatted(choice.chosen()));
+        }
+        var damage = Optional.ofNullable(words.get(choice.chosen()))
+                .flatMap(word -> word.report().storage())
+                .flatMap(StorageReport::damage);
+        if (choice.planned() && damage.isPresent()) {
+            return Optional.of(
+                    "%s was chosen for a switchover although it had reported damaged WAL".formatted(choice.chosen()));
         }
         var election = election(
                 orchestrator,
