@@ -36,6 +36,8 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.WalDamage;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -367,6 +369,35 @@ public final class Story {
                 server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), position)
                         .with(Supplies.UNKNOWN.on(full, full)),
                 Optional.of(new Epoch(epoch)));
+    }
+
+    /** The orchestrator hears from a standby that reports no position, because its WAL is damaged after {@code readable}. */
+    public Story hearsDamaged(InstanceId id, long readable) {
+        var damage = new WalDamage(Optional.of(new Lsn(readable)), "bad checksum");
+        var storage = new StorageReport(Optional.of(damage), Optional.empty(), false, List.of(), Optional.empty());
+        return happens(new Happening.Heard(
+                ORCHESTRATOR,
+                new AgentReport(
+                        1,
+                        id,
+                        new Epoch(1),
+                        server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), 1, Optional.empty()),
+                        Optional.empty(),
+                        Duration.ZERO,
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(storage),
+                        Optional.empty(),
+                        Optional.empty())));
     }
 
     /** The orchestrator hears from a standby what keeps it from leading. */

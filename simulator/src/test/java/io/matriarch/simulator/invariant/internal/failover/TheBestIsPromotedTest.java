@@ -104,6 +104,25 @@ class TheBestIsPromotedTest {
     }
 
     @Test
+    void measuresTheLagOfADamagedCandidateFromItsReadableEnd() {
+        withDamagedStandby(1_999_000).suspects(A).at(20).decides(2, A, B).keeps(RULE);
+        withDamagedStandby(100).suspects(A).at(20).decides(2, A, B).violates(RULE, "lag of 1999900 bytes");
+    }
+
+    @Test
+    void objectsToASwitchoverToADamagedStandby() {
+        withDamagedStandby(2_000_000).at(20).switchesOver(2, A, B).violates(RULE, "it had reported damaged WAL");
+    }
+
+    private static Story withDamagedStandby(long readable) {
+        return Story.ofAWholeCluster()
+                .at(19)
+                .hearsPrimary(A, 1, 2_000_000)
+                .hearsDamaged(B, readable)
+                .at(19.5);
+    }
+
+    @Test
     void asksForWhoCouldLeadWhenTheLeaderIsWell() {
         Story.ofAWholeCluster()
                 .at(19)
