@@ -3,6 +3,7 @@ package io.matriarch.failover;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,7 +21,7 @@ public final class WalProgress {
         return Changes.isProgress(before, end);
     }
 
-    /** For how long there has been none. The time before this decider began counts once it has watched for the tolerance, if the primary's agent accounts for it. */
+    /** For how long there has been none. The time before this decider began counts once it has watched enough, if the primary's agent accounts for it. */
     static Duration absentFor(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
         var primary = seen.node(leader.instance());
         // Its agent says that commits hang only when they have for that long.
@@ -30,14 +31,22 @@ public final class WalProgress {
         var moved = state.instances().keySet().stream().flatMap(id -> seen.node(id).changes().walAt().stream());
         var watched = primary.changes()
                 .walAt()
-                .filter(_ -> primary.reportedAfter(seen.startedAt())
-                        && !now.isBefore(seen.startedAt().plus(timings.tolerance())))
+                .filter(_ -> primary.reportedAfter(seen.startedAt()) && hasWatchedEnough(state, seen, timings, now))
                 .orElse(seen.startedAt());
         var last = Stream.of(moved, well.stream(), Stream.of(watched, leader.since()))
                 .flatMap(moments -> moments)
                 .max(Comparator.naturalOrder())
                 .orElse(now);
         return Duration.between(last, now);
+    }
+
+    /** One failed probe of an idle primary is no hang. An earlier decider's suspicion stands for the watch, once every member has reported. */
+    private static boolean hasWatchedEnough(ClusterState state, Observations seen, Timings timings, Instant now) {
+        var began = seen.startedAt();
+        var allReported =
+                state.instances().keySet().stream().allMatch(id -> seen.node(id).reportedAfter(began));
+        var since = state.suspicion().map(Suspicion::since).filter(at -> allReported && at.isBefore(began));
+        return !now.isBefore(since.orElse(began).plus(timings.tolerance()));
     }
 
     /** Whether there has been none for so long that the primary has to be replaced to keep {@code pg_rto}. */
