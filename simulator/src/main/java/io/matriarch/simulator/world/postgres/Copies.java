@@ -242,12 +242,13 @@ final class Copies {
         return stream != null;
     }
 
-    void deleteData(Consumer<WorkResult> done) {
+    void deleteData(Directories others, Consumer<WorkResult> done) {
         agent.during(
                 null,
                 done,
                 ended -> agent.after(DELETE_NANOS, () -> {
                     disk.deleteAll();
+                    others.deleteAll();
                     agent.forgetEnd();
                     agent.machine.history.note(new Happening.DataReplaced(agent.machine.self, "deleted", false));
                     ended.accept(AgentSide.done());

@@ -152,6 +152,14 @@ final class Directories implements OperationFiles {
         return failure;
     }
 
+    /** As {@code DataReplacement.deleteAll} does. */
+    void deleteAll() {
+        old = null;
+        archive = null;
+        rolledBack = null;
+        restored = null;
+    }
+
     private void renamed() {
         agent.machine.history.note(new Happening.DataReplaced(agent.machine.self, "major upgrade", true));
     }

@@ -132,7 +132,7 @@ public final class VirtualPostgres {
             case ServerWork.Clone(var source, var leader) -> copies.cloneFrom(source, leader, progress, done);
             case ServerWork.Rewind(var leader) -> copies.rewind(leader, done);
             case ServerWork.DiscardReplaced() -> copies.discardReplaced(done);
-            case ServerWork.DeleteData() -> copies.deleteData(done);
+            case ServerWork.DeleteData() -> copies.deleteData(directories, done);
             case ServerWork.TakeRestored(var restore) -> directories.takeRestored(restore, done);
         }
     }

@@ -357,6 +357,10 @@ final class WalStream {
         down.machine.time.afterNanos(transitNanos, () -> {
             if (downOpen && down.machine.isUp() && passes(up, down)) {
                 down.whenActing(() -> {
+                    if (limit > start && down.machine.fsyncIsStalled()) {
+                        // A WAL receiver reads its socket again only after its fsync, when flowChanged tells it anew.
+                        return;
+                    }
                     start = Math.max(start, limit);
                     down.receiver.streamEnded(this, why);
                 });
