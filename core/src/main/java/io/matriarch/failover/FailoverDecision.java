@@ -40,8 +40,7 @@ public final class FailoverDecision {
         return LossBound.stated(
                 state,
                 seen,
-                started(newEpoch(operation).after(state.suspicion()), choice, Optional.empty())
-                        .affirmedAt(seen.affirmedAt()));
+                started(newEpoch(operation), choice, Optional.empty()).affirmedAt(seen.affirmedAt()));
     }
 
     /** Quorum mode: enough standbys have detached from the primary, and {@code candidate} has every acknowledged commit. */
@@ -77,8 +76,7 @@ public final class FailoverDecision {
             List<Evidence> evidence) {
         var choice = new Assessment.Promote(
                 candidate, reason, evidence, ranking.choosing(candidate), standbysUnder(candidate), Optional.empty());
-        return LossBound.stated(
-                state, seen, started(newEpoch(operation).after(state.suspicion()), choice, Optional.empty()));
+        return LossBound.stated(state, seen, started(newEpoch(operation), choice, Optional.empty()));
     }
 
     /** An operator states that the primary is off. The best of {@code ranking} is promoted, and nothing bounds what it lacks. */
@@ -92,7 +90,7 @@ public final class FailoverDecision {
                 ranking.choosing(best.instance()),
                 Optional.of(standbys).filter(_ -> state.isQuorum()),
                 Optional.empty());
-        return started(newEpoch(operation).after(state.suspicion()), choice, Optional.empty())
+        return started(newEpoch(operation), choice, Optional.empty())
                 .losing(new PossibleLoss(best.lagBytes().orElse(0L), Optional.empty()));
     }
 
@@ -119,7 +117,7 @@ public final class FailoverDecision {
                 standbysUnder(leader.instance()),
                 Optional.empty());
         var known = CandidateRanking.lastKnownEnd(state, seen).bytesAheadOf(readable);
-        return started(newEpoch(operation).after(state.suspicion()), choice, Optional.empty())
+        return started(newEpoch(operation), choice, Optional.empty())
                 .having(Optional.of(new SharedWal(leader.epoch(), leader.timeline(), readable)))
                 .losing(new PossibleLoss(known, Optional.empty()));
     }
@@ -167,18 +165,15 @@ public final class FailoverDecision {
 
     /** The operation and epoch of a failover, the primary that it replaces, and when that one failed and was first suspected. */
     private record Origin(
-            OperationId operation, Epoch epoch, Optional<InstanceId> from, Instant failedAt, Instant suspectedAt) {
-
-        Origin after(Optional<Suspicion> suspicion) {
-            return suspicion
-                    .map(known -> new Origin(operation, epoch, from, known.lastWellAt(), known.since()))
-                    .orElse(this);
-        }
-    }
+            OperationId operation, Epoch epoch, Optional<InstanceId> from, Instant failedAt, Instant suspectedAt) {}
 
     private Origin newEpoch(OperationId operation) {
         return new Origin(
-                operation, seen.nextAfter(state.epoch()), state.leader().map(Leadership::instance), now, now);
+                operation,
+                seen.nextAfter(state.epoch()),
+                state.leader().map(Leadership::instance),
+                state.suspicion().map(Suspicion::lastWellAt).orElse(now),
+                state.suspicion().map(Suspicion::since).orElse(now));
     }
 
     private Optional<StandbySet> standbysUnder(InstanceId next) {
