@@ -1,9 +1,9 @@
 package io.matriarch.failover;
 
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
-import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,13 +40,21 @@ public final class WalProgress {
         return Duration.between(last, now);
     }
 
-    /** One failed probe of an idle primary is no hang. An earlier decider's suspicion stands for the watch, once every member has reported. */
+    /** One failed probe is no hang. An earlier decider's suspicion replaces the watch, if every standby shows where its WAL ends. */
     private static boolean hasWatchedEnough(ClusterState state, Observations seen, Timings timings, Instant now) {
-        var began = seen.startedAt();
-        var allReported =
-                state.instances().keySet().stream().allMatch(id -> seen.node(id).reportedAfter(began));
-        var since = state.suspicion().map(Suspicion::since).filter(at -> allReported && at.isBefore(began));
-        return !now.isBefore(since.orElse(began).plus(timings.tolerance()));
+        if (!now.isBefore(seen.startedAt().plus(timings.tolerance()))) {
+            return true;
+        }
+        return state.suspicion()
+                        .filter(known -> !now.isBefore(known.lastWellAt().plus(timings.stall())))
+                        .isPresent()
+                && state.instances().keySet().stream()
+                        .filter(id -> !state.isLedBy(id))
+                        .map(seen::node)
+                        .allMatch(standby -> standby.reportedAfter(seen.startedAt())
+                                && standby.postgres()
+                                        .flatMap(PostgresReport::position)
+                                        .isPresent());
     }
 
     /** Whether there has been none for so long that the primary has to be replaced to keep {@code pg_rto}. */
