@@ -16,11 +16,14 @@ class WalProgressTest {
     /** A decider has just begun, and has heard the primary and one of two standbys. */
     private static Scene takeoverAfter(int unhealthySeconds) {
         var scene = aQuorumCluster().after(Duration.ofHours(1));
-        return scene.happened(new LeaderSuspected(scene.state().epoch(), instance(1), scene.now(), List.of(), scene.now()))
+        return scene.happened(
+                        new LeaderSuspected(scene.state().epoch(), instance(1), scene.now(), List.of(), scene.now()))
                 .after(Duration.ofSeconds(unhealthySeconds))
                 .anotherOrchestratorStarts()
                 .after(Duration.ofMillis(100))
-                .attached(1).attached(2).attached(3)
+                .attached(1)
+                .attached(2)
+                .attached(3)
                 .comingUp(1)
                 .standbyAt(2, END);
     }
@@ -28,7 +31,9 @@ class WalProgressTest {
     private static boolean isHung(Scene scene, int... withoutNewWal) {
         var seen = scene.seen();
         for (var member : withoutNewWal) {
-            seen = seen.with(instance(member), node -> node.withWalUnchangedSince(scene.now().minusSeconds(600)));
+            seen = seen.with(
+                    instance(member),
+                    node -> node.withWalUnchangedSince(scene.now().minusSeconds(600)));
         }
         var state = scene.state();
         return WalProgress.isHung(state, state.leader().orElseThrow(), seen, Timings.of(state.settings()), scene.now());
