@@ -133,7 +133,18 @@ final class UpgradeWorker {
         return one != null && one.upgrade().equals(other.upgrade()) && one.step() == other.step();
     }
 
+    /** The check is a standby's last order before it stops; the primary's is the rehearsal. An abort replaces the order. */
+    private boolean awaitsLinking() {
+        if (order == null || state == null || state.pledge().hold().isEmpty()) {
+            return false;
+        }
+        var step = order.step();
+        return step == UpgradeStep.CHECK
+                || (answer == null && (step == UpgradeStep.LINK || step == UpgradeStep.VERIFY));
+    }
+
     private void pursue() {
+        steps.setAwaitsLinking(awaitsLinking());
         var next = order;
         var now = state;
         if (next == null || now == null || answer != null || running != null || !mayRun(next, now)) {

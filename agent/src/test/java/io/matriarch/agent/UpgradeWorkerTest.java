@@ -39,6 +39,7 @@ final class UpgradeWorkerTest {
     private final AgentWorld world =
             new AgentWorld().stopped(AgentWorld.directory(true, true)).attached();
     private final UpgradeWorker worker = new UpgradeWorker(new Steps(), this::hear, Duration.ofMillis(1));
+    private volatile boolean awaitsLinking;
     private IntConsumer onFetch = _ -> {};
 
     @Test
@@ -105,6 +106,33 @@ final class UpgradeWorkerTest {
         assertThat(answers.take()).isEqualTo(done(LINK));
     }
 
+    @Test
+    void aStandbyAwaitsLinkingFromItsHoldUntilAnAbort() throws InterruptedException {
+        worker.consider(world.settles().state);
+        results.add(done(UpgradeStep.CHECK));
+        order(UpgradeStep.CHECK, 1);
+        answers.take();
+        assertThat(awaitsLinking).as("the upgrade may still be refused").isFalse();
+
+        holdAndOrder(UpgradeStep.CHECK, 2);
+        assertThat(awaitsLinking).isTrue();
+        order(UpgradeStep.VERIFY, 2);
+        assertThat(awaitsLinking).isTrue();
+        order(UNDO, 3);
+        assertThat(awaitsLinking).isFalse();
+    }
+
+    @Test
+    void neitherThePrimaryNorARollbackAwaitsLinking() throws InterruptedException {
+        for (var step : List.of(UpgradeStep.REHEARSE, UpgradeStep.VERIFY)) {
+            results.add(done(step));
+            holdAndOrder(step, 1);
+            answers.take();
+            worker.consider(world.state);
+            assertThat(awaitsLinking).as(step.word()).isFalse();
+        }
+    }
+
     private void holdAndOrder(UpgradeStep step, long epoch) {
         var hold = new Assignment.Hold(AgentWorld.OTHER, false);
         worker.consider(world.told(new Assignment.Rest(new Epoch(epoch), Optional.of(hold)))
@@ -142,6 +170,11 @@ final class UpgradeWorkerTest {
             } catch (IOException | InterruptedException failure) {
                 return StepResult.failed(order.step(), failure.toString());
             }
+        }
+
+        @Override
+        public void setAwaitsLinking(boolean awaits) {
+            awaitsLinking = awaits;
         }
 
         @Override

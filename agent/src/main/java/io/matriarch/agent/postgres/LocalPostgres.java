@@ -119,7 +119,7 @@ public final class LocalPostgres implements PostgresServer {
     private final ServerLog log;
     private final UserSlots slots;
     private final DiskGuard disks;
-    private final UpgradeSteps upgrade;
+    private final LocalUpgrade upgrade;
     private final WalStorage storage;
     private final DeclaredParameters parameters;
     private final PendingParameters pending = new PendingParameters();
@@ -516,7 +516,8 @@ public final class LocalPostgres implements PostgresServer {
             return new Shutdown(postmaster, processes, this::isShutDownOnDisk, waiting)
                     .within(
                             deadline.leftOrAtLeast(Duration.ZERO),
-                            successor.isPresent() || !UpgradeDirectories.isRehearsed(home.data()));
+                            successor.isPresent() || !UpgradeDirectories.isRehearsed(home.data()),
+                            upgrade::awaitsLinking);
         } finally {
             activity = null;
         }

@@ -31,6 +31,9 @@ public interface UpgradeSteps {
     /** Blocks until the step has ended; an interrupt makes it fail. */
     StepResult run(UpgradeMessage.Order order, ServerSettings settings, Source archive);
 
+    /** Whether this standby is stopping in order to be linked or verified. That needs a clean shutdown, which therefore gets more time. */
+    default void setAwaitsLinking(boolean awaits) {}
+
     /** What {@link Source#from} returns to another instance. */
     byte[] chunk(OperationId upgrade, long offset);
 }

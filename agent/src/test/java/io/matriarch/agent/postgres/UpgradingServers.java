@@ -96,13 +96,20 @@ public final class UpgradingServers implements AutoCloseable {
     }
 
     public void stop() throws IOException {
+        stopPrimary();
+        standby.server().upgrade().setAwaitsLinking(true);
+        assertDone(standby.server().stop(Herd.LIMIT));
+        standby.server().upgrade().setAwaitsLinking(false);
+    }
+
+    /** Returns once the standby has replayed the shutdown checkpoint. */
+    void stopPrimary() throws IOException {
         assertDone(primary.server().stop(Herd.LIMIT));
         var checkpoint = control(primary).checkpoint();
         Eventually.asserting(
                 Herd.LIMIT,
                 () -> assertThat(standby.query("SELECT pg_last_wal_replay_lsn() > '%s'".formatted(checkpoint)))
                         .isEqualTo("t"));
-        assertDone(standby.server().stop(Herd.LIMIT));
     }
 
     public void start() {

@@ -31,6 +31,7 @@ public final class Shutdown {
     private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
     private static final Duration LAGGARD_GRACE = Duration.ofSeconds(1);
     private static final Duration ARCHIVE_GRACE = Duration.ofSeconds(2);
+    private static final Duration RESTARTPOINT_GRACE = Duration.ofMinutes(5);
     private static final Duration LAST_MOMENT = Duration.ofMillis(500);
     private static final Duration BETWEEN_CHECKS = Duration.ofMillis(100);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(2);
@@ -52,8 +53,11 @@ public final class Shutdown {
         this.waiting = waiting;
     }
 
-    /** @param hasSuccessorToArchive false before a major upgrade: a copy that is cut short could not be repeated in time */
-    public Outcome within(Duration patience, boolean hasSuccessorToArchive) {
+    /**
+     * @param hasSuccessorToArchive false before a major upgrade: a copy that is cut short could not be repeated in time
+     * @param awaitsLinking while it holds, a standby gets {@link #RESTARTPOINT_GRACE} beyond {@code patience} to flush its buffers
+     */
+    public Outcome within(Duration patience, boolean hasSuccessorToArchive, BooleanSupplier awaitsLinking) {
         if (postmaster.running().isEmpty()) {
             return postmaster.kill();
         }
@@ -87,6 +91,20 @@ public final class Shutdown {
             }
             if (onlyArchives.filter(Deadline::hasPassed).isPresent()) {
                 LOG.info("shutting down without waiting for the archiver; the remaining WAL is archived later");
+                return immediately();
+            }
+        }
+        if (awaitsLinking.getAsBoolean()) {
+            LOG.info(
+                    "the major upgrade needs a clean shutdown: waiting up to {} more",
+                    Durations.text(RESTARTPOINT_GRACE));
+            waiting.until(
+                    waiting.deadline(RESTARTPOINT_GRACE),
+                    BETWEEN_CHECKS,
+                    () -> !awaitsLinking.getAsBoolean()
+                            || postmaster.running().isEmpty()
+                            || cleanOnDisk.getAsBoolean());
+            if (cleanOnDisk.getAsBoolean()) {
                 return immediately();
             }
         }

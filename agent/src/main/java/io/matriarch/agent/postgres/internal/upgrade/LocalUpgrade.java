@@ -52,6 +52,7 @@ public final class LocalUpgrade implements UpgradeSteps {
     private final ServerFiles files;
     private final Waiting waiting;
     private final Replacement replacement;
+    private volatile boolean awaitsLinking;
 
     public LocalUpgrade(PostgresServer.Home home, OsAccount account, Waiting waiting, Replacement replacement) {
         this.home = home;
@@ -59,6 +60,15 @@ public final class LocalUpgrade implements UpgradeSteps {
         this.files = new ServerFiles(account);
         this.waiting = waiting;
         this.replacement = replacement;
+    }
+
+    @Override
+    public void setAwaitsLinking(boolean awaits) {
+        awaitsLinking = awaits;
+    }
+
+    public boolean awaitsLinking() {
+        return awaitsLinking;
     }
 
     @Override
