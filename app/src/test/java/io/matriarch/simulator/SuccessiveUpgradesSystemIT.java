@@ -26,6 +26,7 @@ final class SuccessiveUpgradesSystemIT {
                 cluster.declare("pgbackrest_enabled: true", "pgbackrest_enabled: false");
                 addVolumes(cluster);
                 upgrade(cluster, 17);
+                cluster.assertIntact(cluster.lab.hosts(), 17);
                 withALogicalSlot(cluster);
                 assertVolumesInUse(cluster);
             } catch (AssertionError failed) {
@@ -149,6 +150,9 @@ final class SuccessiveUpgradesSystemIT {
         } finally {
             consumer.destroy();
         }
+        // Each standby restarts once more to load its copy of the slot.
+        cluster.awaitSlotCopies();
+        cluster.assertIntact(cluster.lab.hosts(), 18);
         cluster.sql(primary, "insert into written (writer) values ('decoded')");
         assertThat(cluster.sql(
                         primary,
@@ -161,7 +165,6 @@ final class SuccessiveUpgradesSystemIT {
         var output = cluster.succeeds(
                 "upgrade", cluster.lab.cluster().value(), "--to", Integer.toString(to), "--no-fallback");
         cluster.awaitHealth();
-        cluster.assertIntact(cluster.lab.hosts(), to);
         return output;
     }
 }
