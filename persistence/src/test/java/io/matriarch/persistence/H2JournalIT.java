@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.JournalException;
+import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.persistence.secret.JdbcSecretStore;
 import io.matriarch.protocol.agent.Secret;
 import java.io.IOException;
@@ -41,6 +42,28 @@ class H2JournalIT extends JournalContract {
                     .withMessageContaining(
                             directory.resolve("data/journal.mv.db").toString())
                     .withMessageContaining("locked by another process");
+        }
+    }
+
+    @Test
+    void aRecoveryFindsTheLastEventWithoutReadingTheOthers() throws Exception {
+        try (var journal = RunningJournal.start(config())) {
+            journal.record(journal.cluster(CLUSTER), SampleEvents.story());
+        }
+        try (var journal = RunningJournal.start(config());
+                var connection = journal.database.dataSource().getConnection();
+                var statement = connection.createStatement()) {
+            statement.execute("SET QUERY_STATISTICS TRUE");
+            journal.state(journal.cluster(CLUSTER));
+
+            var queries = statement.executeQuery("SELECT sql_statement FROM information_schema.query_statistics"
+                    + " WHERE sql_statement ILIKE '%event_journal%desc%'");
+            assertThat(queries.next()).isTrue();
+            var explain = connection.prepareStatement("EXPLAIN ANALYZE " + queries.getString(1));
+            explain.setString(1, PersistenceIds.of(CLUSTER));
+            var plan = explain.executeQuery();
+            assertThat(plan.next()).isTrue();
+            assertThat(plan.getString(1)).contains("scanCount").doesNotContainPattern("scanCount: ([3-9]|[0-9]{2})");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.journal;
 
+import io.matriarch.persistence.journal.internal.IndexedJournalDao;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,11 +15,6 @@ import org.slf4j.LoggerFactory;
 public final class JdbcJournalHead implements JournalHead {
 
     private static final Logger log = LoggerFactory.getLogger(JdbcJournalHead.class);
-
-    /** For MAX with a condition, H2 reads all events of the cluster. */
-    private static final String HIGHEST =
-            "SELECT \"sequence_number\" FROM \"event_journal\" WHERE \"persistence_id\" = ?"
-                    + " ORDER BY \"persistence_id\" DESC, \"sequence_number\" DESC LIMIT 1";
 
     private static final long TURN_TIMEOUT_SECONDS = 5;
 
@@ -61,15 +57,9 @@ public final class JdbcJournalHead implements JournalHead {
 
     private OptionalLong read(String persistenceId) {
         try {
-            return OptionalLong.of(transactions.run("read the last sequence number of " + persistenceId, connection -> {
-                try (var statement = connection.prepareStatement(HIGHEST)) {
-                    statement.setString(1, persistenceId);
-                    try (var rows = statement.executeQuery()) {
-
-                        return rows.next() ? rows.getLong(1) : 0L;
-                    }
-                }
-            }));
+            return OptionalLong.of(transactions.run(
+                    "read the last sequence number of " + persistenceId,
+                    connection -> IndexedJournalDao.highest(connection, persistenceId)));
         } catch (JournalException unknown) {
             log.debug(
                     "{}: cannot read the last sequence number from the journal: {}", persistenceId, unknown.toString());
