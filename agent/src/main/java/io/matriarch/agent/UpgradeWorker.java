@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.UpgradeSteps;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.upgrade.StepResult;
@@ -133,9 +134,14 @@ final class UpgradeWorker {
         return one != null && one.upgrade().equals(other.upgrade()) && one.step() == other.step();
     }
 
-    /** The check is a standby's last order before it stops; the primary's is the rehearsal. An abort replaces the order. */
+    /**
+     * The check is a standby's last order before it stops; the primary's is the rehearsal. An abort replaces the order. The wait also ends
+     * when the cluster goes online without this standby, because a rollback would have to wait for it.
+     */
     private boolean awaitsLinking() {
-        if (order == null || state == null || state.pledge().hold().isEmpty()) {
+        if (order == null
+                || state == null
+                || state.pledge().hold().filter(Assignment.Hold::clientsWait).isEmpty()) {
             return false;
         }
         var step = order.step();

@@ -133,8 +133,19 @@ final class UpgradeWorkerTest {
         }
     }
 
+    @Test
+    void aStandbyNoLongerAwaitsLinkingOnceTheClusterIsOnline() {
+        holdAndOrder(UpgradeStep.VERIFY, 1);
+        assertThat(awaitsLinking).isTrue();
+
+        var online = new Assignment.Hold(AgentWorld.OTHER, false);
+        worker.consider(world.told(new Assignment.Rest(new Epoch(2), Optional.of(online))).state);
+
+        assertThat(awaitsLinking).isFalse();
+    }
+
     private void holdAndOrder(UpgradeStep step, long epoch) {
-        var hold = new Assignment.Hold(AgentWorld.OTHER, false);
+        var hold = new Assignment.Hold(AgentWorld.OTHER, true);
         worker.consider(world.told(new Assignment.Rest(new Epoch(epoch), Optional.of(hold)))
                 .settles()
                 .state);
