@@ -23,7 +23,7 @@ SKIPPED = "SKIPPED"
 SEEDS = 1000
 HUNG_AFTER = "3h"
 LONG_TESTS = ("*SystemIT", "InstallationIT", "LiveIT")
-ON_DEBIAN_13 = ("GettingStartedSystemIT", "PackageSystemIT", "TwoInstallationsSystemIT")
+ON_DEBIAN_13 = ("GettingStartedSystemIT", "PackageSystemIT")
 EXAMPLES = """examples:
   ./dev release                     run what has no verdict on these sources; Ctrl-C and run it again to resume
   ./dev release --failed            run what has failed or has never run, whatever the sources were
@@ -71,6 +71,8 @@ def fresh_seeds(profile: str) -> Step:
 
 def all_steps() -> list[Step]:
     debian_13 = ["env", "TEST_HOSTS_DEBIAN=13"]
+    # The variable alone affects only the tests that boot hosts under systemd.
+    in_debian_13 = [*debian_13, "scripts/test-hosts", "exec"]
     return [
         Step("ci", ["env", "CI=1", ".ci/run"]),
         Step("mutants", ["./matriarch", "simulate", "--mutants"]),
@@ -81,8 +83,9 @@ def all_steps() -> list[Step]:
         Step("console", ["./dev", "console"]),
         Step("soak", ["./dev", "soak", "--minutes", "2", "--faults", "2", "--scale", "5"]),
         Step("years", ["bench/years", "--runs", "1"]),
-        Step("debian13:demo", [*debian_13, "scripts/test-hosts", "exec", "./matriarch", "demo", "--once"]),
+        Step("debian13:demo", [*in_debian_13, "./matriarch", "demo", "--once"]),
         *(Step(f"debian13:{test}", [*debian_13, "./dev", "system", test], True) for test in ON_DEBIAN_13),
+        Step("debian13:TwoInstallationsSystemIT", [*in_debian_13, "./dev", "system", "TwoInstallationsSystemIT"], True),
         *map(fresh_seeds, profiles()),
     ]
 
