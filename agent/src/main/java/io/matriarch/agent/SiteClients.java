@@ -20,7 +20,7 @@ record SiteClients(AgentState state) {
     /** The pooler of the other site that leads to its primary. */
     Optional<UpstreamSpec> target() {
         return role().filter(role -> role != SiteRole.FENCED && forwards())
-                .flatMap(_ -> state.probe().site().primary())
+                .flatMap(_ -> state.probe().site().clientTarget())
                 .flatMap(primary -> primary.poolerPort().map(port -> new UpstreamSpec(primary.address(), port + 1)));
     }
 

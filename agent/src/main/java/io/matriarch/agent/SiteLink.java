@@ -25,11 +25,17 @@ import java.util.stream.Stream;
  *
  * @param hosts by address
  * @param primary the last answer of the server to stream from; it stays while that site has no primary
+ * @param clientTarget whose pooler gets this site's clients. Unlike {@code primary} it does not move to a member that only relays WAL,
+ *     because each redirection of a pooler can fail queries.
  * @param writable the newest record with which that site was seen to be writable
  */
-record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Optional<SiteRecord> writable) {
+record SiteLink(
+        SortedMap<String, Host> hosts,
+        Optional<PeerServer> primary,
+        Optional<PeerServer> clientTarget,
+        Optional<SiteRecord> writable) {
 
-    static final SiteLink NONE = new SiteLink(new TreeMap<>(), Optional.empty(), Optional.empty());
+    static final SiteLink NONE = new SiteLink(new TreeMap<>(), Optional.empty(), Optional.empty(), Optional.empty());
 
     /** The first logins after a boot can fail for reasons of this host. */
     private static final int ATTEMPTS = 3;
@@ -60,11 +66,12 @@ record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Opt
                 .or(link::primary)
                 .or(() -> server.filter(found -> hasLastWal(found, record(turn.pledge, turn.config))))
                 .filter(_ -> !isWritableSite(turn));
+        var clientTarget = primary.map(found -> found.primary() ? found : link.clientTarget.orElse(found));
         var writable = Stream.concat(
                         link.writable.stream(),
                         server.flatMap(PeerServer::record).filter(record -> record.supersedes(0)).stream())
                 .max(Comparator.comparingLong(SiteRecord::generation));
-        PrimaryProbe.siteChanged(turn, new SiteLink(hosts, primary, writable));
+        PrimaryProbe.siteChanged(turn, new SiteLink(hosts, primary, clientTarget, writable));
         if (StandbyLeading.isTo(turn)
                 && !primary.map(PeerServer::address).equals(link.primary.map(PeerServer::address))) {
             RepairProgress.reset(turn);
@@ -80,7 +87,11 @@ record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Opt
             PrimaryProbe.siteChanged(
                     turn,
                     SitePair.isIn(next.settings())
-                            ? new SiteLink(NONE.hosts, turn.probe.site().primary, Optional.empty())
+                            ? new SiteLink(
+                                    NONE.hosts,
+                                    turn.probe.site().primary,
+                                    turn.probe.site().clientTarget,
+                                    Optional.empty())
                             : NONE);
         }
     }

@@ -15,6 +15,8 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.site.PeerServer;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Duration;
@@ -144,6 +146,48 @@ class StandbyLeadingTest {
 
     private static boolean isRebuilding(AgentWorld world) {
         return world.report().site().orElseThrow().rebuilding();
+    }
+
+    @Test
+    void clientsStayWithTheLastPrimaryWhileAnotherMemberRelaysItsWal() {
+        var first = OUTSIDE.address();
+        var second = new NodeAddress("10.9.9.2");
+        var settings = ClusterSettings.defaults()
+                .withNamed(new TreeMap<>(
+                        Map.of("pg_site_peer", "pg-east", "pg_site_hosts", first.value() + "," + second.value())));
+        var world = new AgentWorld()
+                .stopped(directory(true, true))
+                .attached()
+                .told(new ToAgent.Configure(AgentWorld.config(settings)))
+                .told(leadStandbys(2, false));
+        world.step(peer(first, SiteRole.WRITABLE));
+
+        world.step(new Input.PeerSeen(first, Optional.empty(), "the database system is shutting down"));
+        world.step(peer(second, SiteRole.DEMOTED));
+
+        assertThat(world.state.probe().site().primary().map(PeerServer::address))
+                .contains(second);
+        assertThat(new SiteClients(world.state).target()).contains(new UpstreamSpec(first, 6433));
+
+        world.step(peer(second, SiteRole.WRITABLE));
+
+        assertThat(new SiteClients(world.state).target()).contains(new UpstreamSpec(second, 6433));
+    }
+
+    private static Input peer(NodeAddress address, SiteRole role) {
+        var server = new PeerServer(
+                address,
+                AgentWorld.SYSTEM,
+                role == SiteRole.WRITABLE,
+                new Timeline(1),
+                Optional.of(SiteRecord.of(1, role)),
+                Optional.of(6432),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                new Lsn(2000),
+                Optional.empty());
+        return new Input.PeerSeen(address, Optional.of(server), "");
     }
 
     private static AgentWorld cloningFromTheOtherSite(Fit fit) {
