@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * @param hosts by address
  * @param primary the last answer of the server to stream from; it stays while that site has no primary
- * @param clientTarget whose pooler gets this site's clients. Unlike {@code primary} it does not move to a member that only relays WAL,
+ * @param clientTarget whose pooler gets this site's clients. Unlike {@code primary} it stays while that server restarts in a switch,
  *     because each redirection of a pooler can fail queries.
  * @param writable the newest record with which that site was seen to be writable
  */
@@ -40,8 +40,11 @@ record SiteLink(
     /** The first logins after a boot can fail for reasons of this host. */
     private static final int ATTEMPTS = 3;
 
-    /** @param attempts up to {@link #ATTEMPTS}, which an answer reaches at once */
-    record Host(Optional<PeerServer> server, String problem, int attempts) {}
+    /**
+     * @param attempts up to {@link #ATTEMPTS}, which an answer reaches at once
+     * @param silentSinceNanos empty while it answers
+     */
+    record Host(Optional<PeerServer> server, String problem, int attempts, Optional<Long> silentSinceNanos) {}
 
     static void seen(Turn turn, Input.PeerSeen seen) {
         var pair = SitePair.of(turn.config.settings())
@@ -53,6 +56,10 @@ record SiteLink(
         var server = seen.server()
                 .filter(found -> system(turn).map(found.system()::equals).orElse(true));
         var attempts = seen.server().isPresent() ? ATTEMPTS : Math.min(ATTEMPTS, link.attempts(seen.address()) + 1);
+        var silentSince = Optional.ofNullable(link.hosts.get(seen.address().value()))
+                .flatMap(Host::silentSinceNanos)
+                .or(() -> Optional.of(turn.now))
+                .filter(_ -> server.isEmpty());
         var hosts = new TreeMap<>(link.hosts);
         hosts.put(
                 seen.address().value(),
@@ -61,12 +68,15 @@ record SiteLink(
                         seen.server()
                                 .map(other -> "it has the system identifier " + other.system())
                                 .orElse(seen.problem()),
-                        attempts));
+                        attempts,
+                        silentSince));
         var primary = server.filter(found -> found.primary() ? link.isReplacedBy(found) : link.mayRelayLastWal(found))
                 .or(link::primary)
                 .or(() -> server.filter(found -> hasLastWal(found, record(turn.pledge, turn.config))))
                 .filter(_ -> !isWritableSite(turn));
-        var clientTarget = primary.map(found -> found.primary() ? found : link.clientTarget.orElse(found));
+        var kept = link.clientTarget.filter(last ->
+                !isLost(turn, Optional.ofNullable(hosts.get(last.address().value()))));
+        var clientTarget = primary.map(found -> found.primary() ? found : kept.orElse(found));
         var writable = Stream.concat(
                         link.writable.stream(),
                         server.flatMap(PeerServer::record).filter(record -> record.supersedes(0)).stream())
@@ -77,6 +87,16 @@ record SiteLink(
             RepairProgress.reset(turn);
             ServerTasks.abandonFitCheck(turn);
         }
+    }
+
+    /** Whether that host has left its site, or has been silent for longer than a shutdown takes. */
+    private static boolean isLost(Turn turn, Optional<Host> host) {
+        return host.isEmpty()
+                || host.get()
+                        .silentSinceNanos()
+                        .filter(since ->
+                                turn.now - since > turn.timings().demotion().toNanos())
+                        .isPresent();
     }
 
     /** What was seen of hosts that are no longer the other site is forgotten. */

@@ -149,7 +149,7 @@ class StandbyLeadingTest {
     }
 
     @Test
-    void clientsStayWithTheLastPrimaryWhileAnotherMemberRelaysItsWal() {
+    void clientsStayWithTheLastPrimaryUntilItIsLostOrAnotherIsPromoted() {
         var first = OUTSIDE.address();
         var second = new NodeAddress("10.9.9.2");
         var settings = ClusterSettings.defaults()
@@ -169,9 +169,14 @@ class StandbyLeadingTest {
                 .contains(second);
         assertThat(new SiteClients(world.state).target()).contains(new UpstreamSpec(first, 6433));
 
-        world.step(peer(second, SiteRole.WRITABLE));
+        world.runs(AgentWorld.TIMINGS.demotion().plusSeconds(1));
+        world.step(new Input.PeerSeen(first, Optional.empty(), "no route to host"));
 
         assertThat(new SiteClients(world.state).target()).contains(new UpstreamSpec(second, 6433));
+
+        world.step(peer(first, SiteRole.WRITABLE));
+
+        assertThat(new SiteClients(world.state).target()).contains(new UpstreamSpec(first, 6433));
     }
 
     private static Input peer(NodeAddress address, SiteRole role) {
