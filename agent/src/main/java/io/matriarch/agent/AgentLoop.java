@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.decider.OwnView;
 import io.matriarch.agent.internal.RoutineThreads;
+import io.matriarch.agent.internal.ThrottledProgress;
 import io.matriarch.agent.internal.deadman.Guardian;
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.PostgresServer;
@@ -162,7 +163,10 @@ final class AgentLoop {
     private void perform(Action action) {
         switch (action) {
             case Action.Kill(var id) -> {
-                LOG.warn("killing PostgreSQL");
+                LOG.warn(
+                        "killing PostgreSQL because {}; the agent has {} unread inputs",
+                        AgentStory.reasonToKill(state, ticker.nanos()),
+                        inputs.size());
                 beside("kill", () -> inputs.add(new Input.Ended(id, new WorkResult.Plain(kill()))));
             }
             case Action.MoveDeadline(var until) -> {
@@ -270,13 +274,17 @@ final class AgentLoop {
             if (work instanceof ServerWork.Stop stop) {
                 outlets.settle().accept(stop.patience().dividedBy(PART_TO_SETTLE));
             }
-            result = worker.perform(work, progress -> inputs.add(new Input.Progressed(id, progress)));
+            result = worker.perform(work, progressOf(id));
         } catch (RuntimeException bug) {
             LOG.error("internal error in {}", work, bug);
             result = new WorkResult.Plain(new Outcome.Failed(bug.toString()));
         }
         logEnd(work, result);
         return result;
+    }
+
+    private ThrottledProgress progressOf(long id) {
+        return new ThrottledProgress(ticker, progress -> inputs.add(new Input.Progressed(id, progress)));
     }
 
     private PostgresReport observe() {
@@ -322,9 +330,8 @@ final class AgentLoop {
         LOG.info("starting {} backup", type.word());
         try {
             var outcome = takesOver
-                    ? outlets.backups().takeOver(settings, progress -> inputs.add(new Input.Progressed(id, progress)))
-                    : outlets.backups()
-                            .take(settings, type, progress -> inputs.add(new Input.Progressed(id, progress)));
+                    ? outlets.backups().takeOver(settings, progressOf(id))
+                    : outlets.backups().take(settings, type, progressOf(id));
             LOG.info("{} backup: {}", type.word(), AgentStory.of(outcome));
             return outcome;
         } catch (RuntimeException bug) {
@@ -336,12 +343,7 @@ final class AgentLoop {
     private Outcome restore(long id, ServerSettings settings, OperationId operation, Restoration restoration) {
         LOG.info("starting restore to {}", restoration.sentence());
         try {
-            var outcome = outlets.backups()
-                    .restore(
-                            settings,
-                            operation,
-                            restoration,
-                            progress -> inputs.add(new Input.Progressed(id, progress)));
+            var outcome = outlets.backups().restore(settings, operation, restoration, progressOf(id));
             LOG.info("restore to {}: {}", restoration.sentence(), AgentStory.of(outcome));
             return outcome;
         } catch (RuntimeException bug) {

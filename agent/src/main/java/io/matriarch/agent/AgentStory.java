@@ -10,6 +10,7 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.id.Epoch;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** What an agent does and becomes, in the words of its log: the story that an operator reads at night. */
 final class AgentStory {
@@ -55,6 +56,24 @@ final class AgentStory {
             case ServerWork.DeleteData _ -> "deleting the data directory";
             case ServerWork.Reconfigure _ -> "applying a new configuration";
         };
+    }
+
+    /** Why {@link LeaseKeeping#fence} has ordered a kill in the step that led to {@code state}. */
+    static String reasonToKill(AgentState state, long nowNanos) {
+        Predicate<Long> passed = deadline -> nowNanos - deadline >= 0;
+        var server = state.server();
+        if (server.doomed()) {
+            return server.crashed() ? "it has crashed or accepts no logins" : "it has failed to start or to stop";
+        }
+        if (state.deadlineNanos().filter(passed).isPresent()) {
+            return "its lease is lost or was not renewed in time";
+        }
+        if (state.guardedNanos().filter(passed).isPresent()) {
+            return "the last write deadline that the watchdog confirmed has passed";
+        }
+        return server.resignsAt().filter(passed).isPresent()
+                ? "it has been unavailable for too long"
+                : "it must no longer accept writes";
     }
 
     /** How a work has ended, where it did not end well. */

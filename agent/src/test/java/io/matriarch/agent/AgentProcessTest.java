@@ -166,6 +166,19 @@ class AgentProcessTest {
     }
 
     @Test
+    void keepsItsLeaseWhileATaskReportsMillionsOfFiles() throws Exception {
+        server.filesToReport = 3_000_000;
+        try (var agent = run()) {
+            agent.channel.say(new ToAgent.Assign(AgentWorld.bootstrap(1)));
+            var report = agent.channel
+                    .awaitReport(LIMIT, seen -> seen.postgres().isWritable())
+                    .report();
+            assertThat(report.heldEpoch()).isPresent();
+        }
+        assertThat(server.kills).hasValue(0);
+    }
+
+    @Test
     void theNextAgentCarriesOnWithoutARestart() throws Exception {
         try (var agent = run()) {
             agent.channel.say(new ToAgent.Assign(AgentWorld.bootstrap(1)));

@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 final class FakePostgres implements PostgresServer {
 
     final AtomicInteger kills = new AtomicInteger();
+    volatile int filesToReport;
     private DataDirectory disk = new DataDirectory.Absent();
     private Optional<ServerRole> running = Optional.empty();
     private Runnable listener = () -> {};
@@ -50,6 +51,9 @@ final class FakePostgres implements PostgresServer {
 
     @Override
     public synchronized Outcome initialize(Consumer<Progress> progress) {
+        for (var file = 0; file < filesToReport; file++) {
+            progress.accept(new Progress(file, Optional.empty()));
+        }
         disk = directory(false);
         return new Outcome.Done();
     }

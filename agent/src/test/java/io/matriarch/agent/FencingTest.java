@@ -54,6 +54,19 @@ class FencingTest {
     }
 
     @Test
+    void namesTheReasonForAKill() {
+        assertThat(reasonToKill(leader().freezes(Duration.ofMinutes(1)), new Input.Tick()))
+                .contains("not renewed in time");
+        assertThat(reasonToKill(leader(), new Input.PostmasterExited())).contains("crashed");
+    }
+
+    private static String reasonToKill(AgentWorld world, Input input) {
+        var step = world.step(input);
+        assertThat(step.actions()).hasAtLeastOneElementOfType(Action.Kill.class);
+        return AgentStory.reasonToKill(step.next(), world.now);
+    }
+
+    @Test
     void killsFirstAlsoWhenAnOrderIsWhatWakesIt() {
         var world = leader();
         world.freezes(Duration.ofMinutes(1));
