@@ -9,12 +9,15 @@ import io.matriarch.protocol.cluster.LogPosition;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +86,30 @@ final class DecisionImportTest {
 
         assertThat(imported(List.of(entry(2, List.of())))).hasSize(1);
         assertThat(journal.state().change()).isPresent();
+    }
+
+    /** Both have continued the same fencing, so their failovers are one operation. */
+    @Test
+    void endsAFailoverWhosePromotionTheJournalHadAlreadySeen() {
+        var started = agents.recorded().stream()
+                .filter(FailoverStarted.class::isInstance)
+                .map(FailoverStarted.class::cast)
+                .findFirst()
+                .orElseThrow();
+        var promoted =
+                new LeaderPromoted(started.operation(), started.epoch(), started.to(), new Timeline(2), agents.now());
+        journal.happened(started);
+        journal.happened(promoted);
+        var before = journal.state();
+        var unheard =
+                new LeaderPromoted(started.operation(), started.epoch(), started.to(), new Timeline(1), agents.now());
+
+        imported(List.of(entry(2, List.of(started, unheard))));
+
+        assertThat(journal.state().change()).isEmpty();
+        assertThat(journal.state().leader()).isEqualTo(before.leader());
+        assertThat(journal.state().spentTimeline()).isEqualTo(before.spentTimeline());
+        assertThat(journal.state().givenUp()).isEqualTo(before.givenUp());
     }
 
     @Test
