@@ -43,6 +43,9 @@ final class Directives {
 
     /** The checkpoint follows the prewarming, so that little is written after it. */
     private static boolean mayBegin(DecisionContext context, InstanceId id, ToAgent.Perform work) {
+        if (work.work() == ToAgent.Work.DELETE_DATA) {
+            return !TaskOperation.mayHoldOnlyCopy(context, id);
+        }
         var drain = new Drain(context, work.operation(), id);
         return work.work() == ToAgent.Work.CHECKPOINT
                 ? drain.prewarming(successor(context.state())).isEmpty()

@@ -31,6 +31,9 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
     /** How long a task waits for an unreachable agent. */
     static final Duration AGENT_TIMEOUT = Duration.ofSeconds(60);
 
+    /** How long the deletion of a synchronous standby waits for the others to have its commits. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
+
     static Stream<TaskOperation> in(DecisionContext context) {
         return context.state().instances().values().stream()
                 .flatMap(instance ->
@@ -122,6 +125,13 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
         if (task.kind().isBackup() && !state.isLedBy(instance)) {
             return Optional.of(failed(instance + " is no longer the primary"));
         }
+        if (task.kind() == TaskKind.REMOVE_WITH_DATA
+                && mayHoldOnlyCopy(context, instance)
+                && (state.suspicion().isPresent() || context.hasLasted(task.startedAt(), CATCH_UP_TIMEOUT))) {
+            return Optional.of(
+                    failed(
+                            "etcd does not show that other standbys have its commits; it rejoins, by a clone if its data are already deleted"));
+        }
         return RestoreProgress.overtaken(state, task)
                 .filter(_ -> task.kind() == TaskKind.RESTORE)
                 .or(() -> awaitsAgent() && !context.now().isBefore(agentDeadline())
@@ -129,6 +139,28 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
                                 .formatted(AGENT_TIMEOUT.toSeconds()))
                         : Optional.empty())
                 .map(this::failed);
+    }
+
+    /**
+     * Whether a standby that is being removed may have acknowledged commits that no other standby has; also while etcd's record is unknown. If the
+     * journal has chosen no set to replace it, there is nothing to wait for, and the copy of an unsuspected primary has to do.
+     */
+    static boolean mayHoldOnlyCopy(DecisionContext context, InstanceId standby) {
+        var state = context.state();
+        if (!state.isQuorum() || state.leader().isEmpty()) {
+            return false;
+        }
+        var chosen = state.standbys().standbys();
+        if ((chosen.isEmpty() || chosen.contains(standby))
+                && state.suspicion().isEmpty()
+                && state.change().isEmpty()) {
+            return false;
+        }
+        return context.seen()
+                .standbysOf(state.leader().get().epoch())
+                .map(stored -> stored.record().inForce().stream()
+                        .anyMatch(set -> set.standbys().contains(standby)))
+                .orElse(true);
     }
 
     @Override
