@@ -8,6 +8,7 @@ import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.backup.RestoreProgress;
 import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -127,7 +128,9 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
         }
         if (task.kind() == TaskKind.REMOVE_WITH_DATA
                 && mayHoldOnlyCopy(context, instance)
-                && (state.suspicion().isPresent() || context.hasLasted(task.startedAt(), CATCH_UP_TIMEOUT))) {
+                && (state.suspicion().isPresent()
+                        || commitsWait()
+                        || context.hasLasted(task.startedAt(), CATCH_UP_TIMEOUT))) {
             return Optional.of(
                     failed(
                             "etcd does not show that other standbys have its commits; it rejoins, by a clone if its data are already deleted"));
@@ -139,6 +142,14 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
                                 .formatted(AGENT_TIMEOUT.toSeconds()))
                         : Optional.empty())
                 .map(this::failed);
+    }
+
+    private boolean commitsWait() {
+        return context.state()
+                .leader()
+                .flatMap(leader -> context.seen().node(leader.instance()).word())
+                .filter(AgentReport::commitsWait)
+                .isPresent();
     }
 
     /**

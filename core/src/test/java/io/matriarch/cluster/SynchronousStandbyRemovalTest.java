@@ -51,6 +51,13 @@ final class SynchronousStandbyRemovalTest {
     }
 
     @Test
+    void failsWhenCommitsWaitForTheOtherStandby() {
+        scene.hostVanishes(2).waitingAt(1, END).react();
+
+        assertThat(scene.recorded()).hasAtLeastOneElementOfType(InstanceTaskFailed.class);
+    }
+
+    @Test
     void failsAfterAMinute() {
         assertThat(TaskProgress.expired(scene.state(), scene.seen(), scene.now().plusSeconds(59)))
                 .isEmpty();
