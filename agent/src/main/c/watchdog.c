@@ -1,5 +1,5 @@
 /*
- * The watchdog process: kills PostgreSQL when its write deadline passes and no agent has moved it.
+ * The watchdog process: freezes PostgreSQL when its write deadline passes, thaws it when an agent moves that, and kills it if none does.
  *
  *     watchdog NAME SOCKET DATA VIGIL
  *
@@ -31,7 +31,7 @@
 #define MILLISECOND INT64_C(1000000)
 /* The agent goes first, because it knows the reason. */
 #define GRACE (50 * MILLISECOND)
-#define QUIT_TO_KILL (100 * MILLISECOND)
+#define WHILE_FROZEN (50 * MILLISECOND)
 #define BETWEEN_KILLS (2 * MILLISECOND)
 /* A process that outlives SIGKILL for this long waits for a disk. */
 #define FAST_KILLS_FOR (2000 * MILLISECOND)
@@ -44,6 +44,7 @@ enum { LONGEST_LINE = 100, MOST_AGENTS = 32, RESOLVER_STACK = 256 * 1024, EXIT_U
 struct vigil {
     bool guards;
     int64_t deadline;
+    int64_t freeze; /* how long after the deadline the server is killed */
 };
 
 struct agent {
@@ -57,17 +58,22 @@ struct process {
     pid_t pid;
     pid_t parent;
     char state;
+    bool is_postgres;
 };
 
 struct scan {
     pid_t postmaster; /* 0: no process is left */
-    bool any_stopped;
+    bool any_runs;
+    bool postgres_runs;
 };
 
 static struct vigil vigil;
 static struct agent agents[MOST_AGENTS];
 static uint64_t connections;
 static uint64_t last_obeyed;
+static bool may_be_frozen;
+/* How many scans in a row have found every process stopped. The first can miss a child that was just forked. */
+static int stopped_scans;
 static bool killing;
 static int64_t killing_since;
 static DIR *proc;
@@ -146,7 +152,8 @@ static bool read_server_process(pid_t pid, struct process *found) {
         return false;
     }
     *name_end = '\0';
-    return found->state != 'Z' && found->state != 'X' && (terminal == 0 || strcmp(name + 1, "postgres") == 0);
+    found->is_postgres = strcmp(name + 1, "postgres") == 0;
+    return found->state != 'Z' && found->state != 'X' && (terminal == 0 || found->is_postgres);
 }
 
 static const struct dirent *next_process(void) {
@@ -172,7 +179,9 @@ static struct scan scan_server(int signal_number) {
             scan.postmaster = pid;
             has_topmost = !works_in_home(process.parent);
         }
-        scan.any_stopped |= process.state == 'T';
+        bool runs = process.state != 'T' && process.state != 't';
+        scan.any_runs |= runs;
+        scan.postgres_runs |= runs && process.is_postgres;
         if (signal_number != 0) {
             kill(pid, signal_number);
         }
@@ -183,36 +192,63 @@ static struct scan scan_server(int signal_number) {
 /* One step of killing the server; returns the time until the next. */
 static int64_t continue_killing(void) {
     int64_t lasted = since(killing_since);
-    struct scan scan = scan_server(lasted >= QUIT_TO_KILL ? SIGKILL : 0);
+    struct scan scan = scan_server(SIGKILL);
     if (scan.postmaster == 0 && !scan_incomplete) {
         killing = false;
+        stopped_scans = 0;
         /* Only now: the log may be on the disk that stalls. */
         fputs("watchdog: killed PostgreSQL because the agent did not extend its write deadline\n", stderr);
         return 0;
     }
-    if (scan.any_stopped) {
-        scan_server(SIGKILL);
-    }
     return lasted < FAST_KILLS_FOR ? BETWEEN_KILLS : BETWEEN_SCANS;
 }
 
-/* Returns the time until it has to be called again, or -1 if there is nothing to guard. */
+/* One step of freezing the server; returns the time until the next. */
+static int64_t continue_freezing(struct scan scan) {
+    bool is_first = !may_be_frozen;
+    may_be_frozen = true;
+    if (!scan.any_runs && !scan_incomplete) {
+        stopped_scans += stopped_scans < 2 ? 1 : 0;
+        return WHILE_FROZEN;
+    }
+    stopped_scans = 0;
+    /* The postmaster goes first, because it forks. A process that waits for a disk stops when that wait ends. */
+    kill(scan.postmaster, SIGSTOP);
+    scan_server(SIGSTOP);
+    return is_first ? BETWEEN_KILLS : WHILE_FROZEN;
+}
+
+/* Returns whether every process was reached. */
+static bool thaw(void) {
+    stopped_scans = 0;
+    if (may_be_frozen) {
+        scan_server(SIGCONT);
+        may_be_frozen = scan_incomplete;
+    }
+    return !may_be_frozen;
+}
+
+/* Follows WatchdogRule. Returns the time until it has to be called again, or -1 if there is nothing to guard. */
 static int64_t enforce_deadline(void) {
     if (killing) {
         return continue_killing();
     }
-    if (!vigil.guards) {
-        return -1;
-    }
-    int64_t overdue = since(vigil.deadline);
-    if (overdue < GRACE) {
-        return overdue < -LONGEST_SLEEP ? LONGEST_SLEEP : GRACE - overdue;
+    if (!vigil.guards || since(vigil.deadline) < 0) {
+        if (!thaw()) {
+            return BETWEEN_KILLS;
+        }
+        int64_t left = -since(vigil.deadline);
+        return !vigil.guards ? -1 : left < 0 ? 0 : left < LONGEST_SLEEP ? left : LONGEST_SLEEP;
     }
     struct scan scan = scan_server(0);
     if (scan.postmaster == 0) {
         return scan_incomplete ? BETWEEN_KILLS : -1;
     }
-    kill(scan.postmaster, SIGQUIT);
+    bool continued = stopped_scans > 1 && scan.postgres_runs;
+    if (!continued && since(vigil.deadline) - GRACE < vigil.freeze) {
+        return continue_freezing(scan);
+    }
+    kill(scan.postmaster, SIGKILL);
     killing = true;
     killing_since = now();
     return 0;
@@ -234,14 +270,21 @@ static bool parse_vigil(const char *text, struct vigil *parsed) {
         return strcmp(text, "rest") == 0;
     }
     const char *rest = parse_number(text + strlen("guard "), &parsed->deadline);
+    if (rest != NULL && *rest == ' ') {
+        rest = parse_number(rest + 1, &parsed->freeze);
+    }
     return rest != NULL && *rest == '\0';
 }
 
 /* Never waits: an agent whose socket is full is disconnected. */
 static bool send_vigil(const struct agent *agent, const char *prefix, int64_t number) {
     char line[LONGEST_LINE];
+    char freeze[24] = "";
+    if (vigil.freeze != 0) {
+        snprintf(freeze, sizeof freeze, " %" PRId64, vigil.freeze);
+    }
     int length = vigil.guards
-                         ? snprintf(line, sizeof line, "%s%" PRId64 " guard %" PRId64 "\n", prefix, number, vigil.deadline)
+                         ? snprintf(line, sizeof line, "%s%" PRId64 " guard %" PRId64 "%s\n", prefix, number, vigil.deadline, freeze)
                          : snprintf(line, sizeof line, "%s%" PRId64 " rest\n", prefix, number);
     return send(agent->socket, line, (size_t) length, MSG_NOSIGNAL) == length;
 }

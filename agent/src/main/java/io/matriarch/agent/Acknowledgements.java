@@ -103,6 +103,9 @@ final class Acknowledgements {
 
     /** The next step of a primary. One that shall wait for nobody any more goes the same way. */
     static void pursue(Turn turn, Lead goal) {
+        if (WriteDeadline.isBeingArmed(turn)) {
+            return;
+        }
         var stored = turn.acknowledging.recordedFor(goal.epoch());
         if (stored.isEmpty()) {
             goal.quorum()

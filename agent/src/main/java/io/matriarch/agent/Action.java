@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -26,10 +27,25 @@ public sealed interface Action {
     record Kill(long id) implements Action {}
 
     /**
-     * Until when the server may accept writes, for those who watch over this agent; empty when it cannot. A work that gives writes
+     * Until when the server may accept writes, for those who watch over this agent; empty when it cannot or needs no deadline. A work that gives writes
      * is begun only when the deadman has acknowledged it ({@link Input.DeadlineAcknowledged}).
+     *
+     * @param freezeNanos how long it stays frozen after that moment before it is killed
      */
-    record MoveDeadline(Optional<Long> untilNanos) implements Action {}
+    record MoveDeadline(Optional<Long> untilNanos, long freezeNanos) implements Action {
+
+        /** It is killed at that moment. */
+        public MoveDeadline(Optional<Long> untilNanos) {
+            this(untilNanos, 0);
+        }
+
+        /** The order for the watchdog process. */
+        public Vigil vigil() {
+            return untilNanos
+                    .<Vigil>map(until -> new Vigil.Guard(until, freezeNanos))
+                    .orElse(new Vigil.Rest());
+        }
+    }
 
     /** Work on the server or its data directory. */
     record Serve(long id, ServerWork work) implements Action {}

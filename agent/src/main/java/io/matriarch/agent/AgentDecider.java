@@ -12,8 +12,8 @@ import java.util.Optional;
  *
  * <p>The rules that hold always:
  * <ul>
- *   <li>A1: a server that may accept writes is killed as soon as authority has run out, whatever else is under way
- *       ({@link LeaseKeeping#fence}); only when no process is left is it stopped, and only then is the key given back.
+ *   <li>A1: a server that may accept writes is frozen or killed at its write deadline, whatever else is under way
+ *       ({@link WriteDeadline}, {@link LeaseKeeping#fence}); only when no process is left is it stopped, and only then is the key given back.
  *   <li>A2: nothing is done in an epoch before its pledge is on disk ({@link Turn#isPledged}).
  *   <li>A3: nothing is promoted or started as primary without the key of its epoch ({@link Turn#serve} checks).
  *   <li>A4: what a clone replaced is deleted only once the replacement streams ({@link Following}).
@@ -40,6 +40,7 @@ public final class AgentDecider {
         Singing.discardPause(turn, nowNanos - state.quiet().untilNanos());
         absorb(turn, input);
         Singing.noteProgress(turn);
+        WriteDeadline.update(turn);
         ServerNews.updateDemotionDeadline(turn);
         LeaseKeeping.fence(turn);
         LeaseKeeping.keep(turn);
@@ -54,6 +55,7 @@ public final class AgentDecider {
                 WalIntegrity.watch(turn);
                 Archiving.pursue(turn);
             }
+            WriteDeadline.update(turn);
             // An outcome that has come up just now does not wait for whatever comes next.
             Reporting.save(turn);
         }
@@ -110,6 +112,10 @@ public final class AgentDecider {
                 }
             }
             case DOWN -> {}
+        }
+        if (turn.server.deadline().isFrozen()) {
+            turn.holding.refusal().ifPresent(turn::blockedBy);
+            return;
         }
         if (turn.config.keepsHandsOff()) {
             HandsOff.pursue(turn);

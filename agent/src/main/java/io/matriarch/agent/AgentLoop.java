@@ -1,9 +1,9 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.decider.OwnView;
 import io.matriarch.agent.internal.RoutineThreads;
 import io.matriarch.agent.internal.ThrottledProgress;
+import io.matriarch.agent.internal.deadman.FenceWatch;
 import io.matriarch.agent.internal.deadman.Guardian;
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.PostgresServer;
@@ -169,9 +169,9 @@ final class AgentLoop {
                         inputs.size());
                 beside("kill", () -> inputs.add(new Input.Ended(id, new WorkResult.Plain(kill()))));
             }
-            case Action.MoveDeadline(var until) -> {
-                outlets.fence().moveDeadline(until);
-                outlets.guardian().tell(until.<Vigil>map(Vigil.Guard::new).orElse(new Vigil.Rest()));
+            case Action.MoveDeadline move -> {
+                outlets.fence().moveDeadline(move.untilNanos());
+                outlets.guardian().tell(move.vigil());
             }
             case Action.Serve(var id, var work) -> {
                 logBegin(work);

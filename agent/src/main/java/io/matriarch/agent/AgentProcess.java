@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.internal.deadman.FenceWatch;
 import io.matriarch.agent.internal.deadman.Guardian;
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.PostgresServer;

@@ -65,7 +65,12 @@ final class AgentReplacement {
             return;
         }
         var watchdog = AgentFiles.deadmanSocket(directory);
-        var rest = RestHandover.prepare(config, () -> DeadmanLink.deadlineAt(watchdog), waiting.ticker());
+        var rest = RestHandover.prepare(
+                config,
+                () -> DeadmanLink.deadlineAt(
+                        watchdog,
+                        waiting.ticker().nanos() + config.lease().ttl().toNanos()),
+                waiting.ticker());
         BooleanSupplier hasEnded = () -> {
             rest.tryToBind();
             return AgentFiles.isFree(directory);

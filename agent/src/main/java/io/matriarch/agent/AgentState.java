@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param acknowledging in quorum mode, whose acknowledgements count
  * @param canary whether commits get through
  * @param lag in async mode, how far a primary is ahead of its standbys
- * @param probe in quorum mode, whether the host of a silent primary answers
+ * @param probe whether the host of a silent primary answers
  * @param accord what members have agreed on while etcd cannot be asked
  * @param server what is known of PostgreSQL
  * @param duty what is being done to it
@@ -146,7 +146,7 @@ public record AgentState(
                 ReplicationLag.unknown(nowNanos),
                 PrimaryProbe.none(nowNanos),
                 Accord.found(onDisk, nowNanos),
-                ServerView.unseen(nowNanos),
+                ServerView.unseen(nowNanos).with(d -> d.deadline = WriteDeadline.found(onDisk, vigil, nowNanos)),
                 Duty.none(nowNanos),
                 Repair.none(nowNanos),
                 List.of(),

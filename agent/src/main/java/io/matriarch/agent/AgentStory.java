@@ -65,11 +65,8 @@ final class AgentStory {
         if (server.doomed()) {
             return server.crashed() ? "it has crashed or accepts no logins" : "it has failed to start or to stop";
         }
-        if (state.deadlineNanos().filter(passed).isPresent()) {
+        if (server.deadline().isFrozen()) {
             return "its lease is lost or was not renewed in time";
-        }
-        if (state.guardedNanos().filter(passed).isPresent()) {
-            return "the last write deadline that the watchdog confirmed has passed";
         }
         return server.resignsAt().filter(passed).isPresent()
                 ? "it has been unavailable for too long"

@@ -25,7 +25,11 @@ final class Failsafe {
             var again = asked.map(appeal ->
                     appeal.askedNanos() + turn.config.lease().renewEvery().toNanos());
             if (again.isEmpty() || turn.isDue(again.get())) {
-                turn.accord = turn.accord.asking(appeal(turn, asked));
+                var appeal = appeal(turn, asked);
+                turn.accord = turn.accord.asking(appeal);
+                if (WriteDeadline.isOnlyMember(turn) && turn.server.isUp()) {
+                    confirmed(turn, appeal, List.of());
+                }
             }
         } else if (asked.isPresent() && canDoWithout(turn)) {
             Singing.failsafeWithdrawn(turn);

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * What an agent does during {@code pause --hands-off}: it watches and reports, and keeps the leader key. A1 still holds, so a server that accepts
- * writes without that key is killed.
+ * writes without that key is frozen or killed.
  */
 final class HandsOff {
 

@@ -81,7 +81,7 @@ record Holding(
         var held = pledge.lease().isPresent();
         var usual = !held && pledge.assignment().isPresent() && !pledge.isToLead() ? STANDBY_GRACE : GRACE;
         return switch (vigil) {
-            case Vigil.Guard(var until) -> Duration.ofNanos(Math.min(until - now, GRACE.toNanos()));
+            case Vigil.Guard(var until, var _) -> Duration.ofNanos(Math.min(until - now, GRACE.toNanos()));
             case Vigil.Rest _ -> usual;
             case Vigil.Unwatched _ -> held ? UNWATCHED_GRACE : usual;
         };

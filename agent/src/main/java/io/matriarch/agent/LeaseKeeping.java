@@ -37,7 +37,7 @@ final class LeaseKeeping {
 
     private LeaseKeeping() {}
 
-    /** A1: a server that may write does not outlive its authority. Also ends what has to be ended for other reasons. */
+    /** A1: kills a server that is past its write deadline and cannot stay frozen. Also ends what has to be ended for other reasons. */
     static void fence(Turn turn) {
         var server = turn.server;
         if (server.doomed() && HandsOff.sparesProcesses(turn)) {
@@ -49,7 +49,7 @@ final class LeaseKeeping {
             return;
         }
         if (server.mayWrite()
-                && (turn.isDue(turn.deadlineNanos())
+                && (WriteDeadline.isTimeToKill(turn)
                         || Resignation.isDue(turn)
                         || SiteLink.isSuperseded(turn)
                         || isSucceededUnproven(turn)
@@ -147,6 +147,8 @@ final class LeaseKeeping {
                 && turn.isDueBeforeTheNextLook(
                         holding.calledNanos() + turn.config.lease().renewEvery().toNanos())) {
             call(turn, new LeaseCall.Renew(handle));
+        } else if (turn.server.deadline().isFrozen() && !holding.isValidAt(turn.now)) {
+            takeAgain(turn);
         }
     }
 
@@ -167,10 +169,16 @@ final class LeaseKeeping {
         return isBeingKilled && (!turn.isToLead() || Resignation.isDue(turn));
     }
 
-    /** A leader for whom others vouch has outlived its lease: it shows the key again as soon as etcd lets it. */
+    /** A primary that has outlived its lease acquires the key again as soon as etcd lets it. */
     private static void takeAgain(Turn turn) {
         var goal = turn.pledge.assignment();
-        if (goal.isPresent() && goal.get() instanceof Lead lead && turn.isVouchedFor() && turn.server.mayWrite()) {
+        var isKept = turn.server.isUp()
+                && turn.duty.kill().isEmpty()
+                && turn.server.deadline().freezeNanos() > 0;
+        if (goal.isPresent()
+                && goal.get() instanceof Lead lead
+                && (turn.isVouchedFor() || isKept)
+                && turn.server.mayWrite()) {
             ask(turn, lead);
         }
     }
@@ -207,6 +215,7 @@ final class LeaseKeeping {
         var resuming = holding.handle().isPresent() && !holding.confirmed();
         if (holding.call().isEmpty()
                 && !resuming
+                && !WriteDeadline.isBeingArmed(turn)
                 && !isBeingEnded(turn)
                 && !Failsafe.abstains(turn)
                 && turn.isDue(holding.acquireNotBefore())) {
@@ -243,9 +252,12 @@ final class LeaseKeeping {
 
     /**
      * Only etcd's record stops a primary that was replaced while it was away. So an etcd that has lost it may grant the key only to a primary that
-     * still runs, or on an assignment that is known to be current.
+     * still runs under its write deadline, or on an assignment that is known to be current.
      */
     private static Epoch leastRecorded(Turn turn, Lead goal) {
+        if (WriteDeadline.isUnproven(turn)) {
+            return goal.epoch();
+        }
         if (goal.mayInitialize()
                 || turn.server.seen().isWritable()
                 || turn.server.assignment().isCurrent(turn.now)) {
@@ -331,7 +343,11 @@ final class LeaseKeeping {
                         "the synchronous standby set of the old primary has changed since it was fenced",
                         turn.in(STALE_RETRY));
             case Acquisition.StaleEpoch(var recorded) -> {
-                end(turn);
+                // An etcd that has lost its record is asked again after the next heartbeat write.
+                if (!recorded.isBefore(turn.pledge.accepted())
+                        || turn.pledge.waiver().isEmpty()) {
+                    end(turn);
+                }
                 turn.holding = turn.holding.refused(
                         recorded.isBefore(turn.pledge.accepted())
                                 ? "etcd has lost the record of epoch %s; waiting for an orchestrator to confirm it"
@@ -444,6 +460,7 @@ final class LeaseKeeping {
         lose(turn);
         Acknowledgements.leadershipEnded(turn);
         Singing.leadershipEnded(turn);
+        WriteDeadline.leadershipEnded(turn);
     }
 
     private static void lose(Turn turn) {

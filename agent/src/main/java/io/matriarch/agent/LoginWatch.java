@@ -4,6 +4,7 @@ import io.matriarch.agent.login.internal.LoginProbe;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.internal.report.FrozenPrimary;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.util.function.Consumer;
@@ -42,6 +43,7 @@ final class LoginWatch implements AutoCloseable {
         var state = server.seen().state();
         return server.isUp()
                 && !server.doomed()
+                && !FrozenPrimary.isShownBy(server.seen())
                 && !duty.isStarting()
                 && !duty.isStopping()
                 && (state == ServerState.RUNNING || state == ServerState.UNKNOWN);

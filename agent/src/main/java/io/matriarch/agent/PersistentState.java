@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.internal.deadman.Waiver;
 import io.matriarch.protocol.agent.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.id.Lsn;
@@ -56,9 +57,9 @@ final class PersistentState {
         }
     }
 
-    /** A primary that runs has not been replaced, or it would have been stopped. */
+    /** A primary that runs under a valid proof has not been replaced. */
     static void etcdForgotItsEpoch(Turn turn) {
-        if (!turn.server.isUp()) {
+        if (!turn.server.isUp() || WriteDeadline.isUnproven(turn)) {
             var end = turn.server.endOfWal().orElse(UNKNOWN_END);
             remember(turn, last -> last.map(known -> known.writable() ? known.unconfirmed(end) : known));
         }
@@ -124,5 +125,9 @@ final class PersistentState {
             turn.pledge =
                     turn.pledge.with(Optional.empty(), turn.pledge.stored().rebuilds());
         }
+    }
+
+    static void waiverChanged(Turn turn, Optional<Waiver> next) {
+        turn.pledge = turn.pledge.withWaiver(next);
     }
 }

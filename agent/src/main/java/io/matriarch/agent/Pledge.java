@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.agent.internal.deadman.Waiver;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.protocol.agent.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
@@ -25,6 +26,7 @@ import java.util.Optional;
  * @param outcomes of the last works it performed, oldest first, so that none is done twice
  * @param abstains set while it may have promised a leader to take no leader key ({@link Failsafe}): for how long, at the most
  * @param storage the last rewinds and clones, the WAL that it refuses to discard, and the last leader
+ * @param waiver set while its primary may run without a write deadline
  */
 public record Pledge(
         Epoch accepted,
@@ -32,7 +34,19 @@ public record Pledge(
         Optional<LeaseHandle> lease,
         List<Outcome> outcomes,
         Optional<Duration> abstains,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<StorageReport> storage) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<StorageReport> storage,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Waiver> waiver) {
+
+    /** With a write deadline. */
+    public Pledge(
+            Epoch accepted,
+            Optional<Assignment> assignment,
+            Optional<LeaseHandle> lease,
+            List<Outcome> outcomes,
+            Optional<Duration> abstains,
+            Optional<StorageReport> storage) {
+        this(accepted, assignment, lease, outcomes, abstains, storage, Optional.empty());
+    }
 
     /** Without a rewind or clone. */
     public Pledge(
@@ -60,15 +74,15 @@ public record Pledge(
     }
 
     Pledge accept(Assignment goal) {
-        return new Pledge(goal.epoch(), Optional.of(goal), lease, outcomes, abstains, storage);
+        return new Pledge(goal.epoch(), Optional.of(goal), lease, outcomes, abstains, storage, waiver);
     }
 
     Pledge withLease(LeaseHandle handle) {
-        return new Pledge(accepted, assignment, Optional.of(handle), outcomes, abstains, storage);
+        return new Pledge(accepted, assignment, Optional.of(handle), outcomes, abstains, storage, waiver);
     }
 
     Pledge withoutLease() {
-        return new Pledge(accepted, assignment, Optional.empty(), outcomes, abstains, storage);
+        return new Pledge(accepted, assignment, Optional.empty(), outcomes, abstains, storage, waiver);
     }
 
     Pledge withOutcome(Outcome outcome) {
@@ -80,18 +94,19 @@ public record Pledge(
                 lease,
                 all.subList(Math.max(0, all.size() - MOST_OUTCOMES), all.size()),
                 abstains,
-                storage);
+                storage,
+                waiver);
     }
 
     /** The longest of what was promised counts. */
     Pledge abstaining(Duration binds) {
         var longest = abstains.filter(before -> before.compareTo(binds) > 0).orElse(binds);
-        return new Pledge(accepted, assignment, lease, outcomes, Optional.of(longest), storage);
+        return new Pledge(accepted, assignment, lease, outcomes, Optional.of(longest), storage, waiver);
     }
 
     /** The same without a promise to take no leader key for a while. */
     public Pledge abstainingNoMore() {
-        return new Pledge(accepted, assignment, lease, outcomes, Optional.empty(), storage);
+        return new Pledge(accepted, assignment, lease, outcomes, Optional.empty(), storage, waiver);
     }
 
     boolean hasDone(OperationId operation) {
@@ -130,6 +145,11 @@ public record Pledge(
                 lease,
                 outcomes,
                 abstains,
-                new StorageReport(Optional.empty(), kept, false, rebuilds, Optional.empty(), lastLeader).unlessEmpty());
+                new StorageReport(Optional.empty(), kept, false, rebuilds, Optional.empty(), lastLeader).unlessEmpty(),
+                waiver);
+    }
+
+    Pledge withWaiver(Optional<Waiver> next) {
+        return new Pledge(accepted, assignment, lease, outcomes, abstains, storage, next);
     }
 }

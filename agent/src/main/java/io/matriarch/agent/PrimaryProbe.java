@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A synchronous standby that receives nothing tries a TCP handshake with its primary. Silence alone does not tell a lost host from a slow
+ * A standby that receives nothing tries a TCP handshake with its primary. Silence alone does not tell a lost host from a slow
  * disk; the host's kernel does. Times are monotonic nanoseconds.
  *
  * @param underWay the id of the probe that has not ended
@@ -61,7 +61,7 @@ record PrimaryProbe(Optional<Long> underWay, Optional<HostProbe> last, long notB
     private static Optional<Follow> primary(Turn turn) {
         return turn.pledge.assignment().orElse(null) instanceof Follow follow
                         && follow.leaderReady()
-                        && follow.nameEpoch().isPresent()
+                        && (follow.nameEpoch().isPresent() || follow.relay().isEmpty())
                         && !Member.isNostream(turn.config.instance(), turn.config.members())
                         && turn.server.isUp()
                         && !turn.server.mayWrite()

@@ -128,7 +128,7 @@ final class Rehearsal {
     private void answer(Action action) {
         switch (action) {
             case Action.Kill(var id) -> inputs.add(new Input.Ended(id, done()));
-            case Action.MoveDeadline(var until) ->
+            case Action.MoveDeadline(var until, var _) ->
                 until.ifPresent(moment -> inputs.add(new Input.DeadlineAcknowledged(moment)));
             case Action.Serve(var id, var work) -> {
                 works.add(work);

@@ -151,7 +151,7 @@ final class Reporting {
 
     /** From the beginning of one look to that of the next. */
     static Duration interval(Turn turn) {
-        if (!turn.server.isUp()) {
+        if (!turn.server.isUp() || turn.server.deadline().isFrozen()) {
             return LOOK_AT_STOPPED;
         }
         var settled = turn.server.seen().state() == ServerState.RUNNING;
@@ -266,7 +266,9 @@ final class Reporting {
                                 turn.archive.integrity().unlessEmpty(),
                                 turn.saved.stored().lastLeader())
                         .unlessEmpty(),
-                SiteLink.report(turn));
+                SiteLink.report(turn),
+                Optional.empty(),
+                Optional.of(true).filter(_ -> WriteDeadline.mayRunAsOnlyMember(turn)));
     }
 
     private static Optional<Activity> ofRepository(Turn turn) {

@@ -40,6 +40,7 @@ final class Resignation {
 
     private static boolean mayBeInTheWay(Turn turn) {
         return turn.hasLed()
+                && !turn.server.deadline().isFrozen()
                 && !turn.config.keepsHandsOff()
                 && turn.pledge
                         .assignment()

@@ -10,6 +10,7 @@ import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.internal.report.FrozenPrimary;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +73,7 @@ final class ServerNews {
                     // be.
                     turn.server = ServerView.unseen(turn.now).with(d -> {
                         d.trustFrom = turn.server.trustFrom();
+                        d.deadline = turn.server.deadline().withoutServer();
                         d.mayWrite = !HandsOff.allowsStartOf(turn, report);
                     });
                 } else if (hasDataAgain(turn, report)) {
@@ -111,6 +113,10 @@ final class ServerNews {
                 && report.state() == ServerState.UNKNOWN
                 && report.role().isEmpty();
         if (launching || (gone && (turn.duty.isStarting() || turn.duty.isStopping()))) {
+            return;
+        }
+        if (!gone && isExplainedByFreeze(turn, report)) {
+            frozen(turn);
             return;
         }
         if (streams(turn.server.seen()) && !streams(report)) {
@@ -286,6 +292,33 @@ final class ServerNews {
         turn.server = turn.server.with(d -> d.assignment = d.assignment.received(turn.now));
     }
 
+    static void deadlineChanged(Turn turn, WriteDeadline next) {
+        if (!next.equals(turn.server.deadline())) {
+            turn.server = turn.server.with(d -> d.deadline = next);
+        }
+    }
+
+    static void frozen(Turn turn) {
+        turn.server = turn.server.with(d -> d.seen = FrozenPrimary.report(d.seen));
+    }
+
+    /** Work on its slots and roles may have timed out during the freeze. */
+    static void thawed(Turn turn) {
+        turn.server = turn.server.with(d -> d.converged = false);
+        distrustOlder(turn);
+    }
+
+    /** After a thaw the server works off what has queued up, and may miss the first polls. */
+    private static boolean isExplainedByFreeze(Turn turn, PostgresReport report) {
+        var deadline = turn.server.deadline();
+        return deadline.isFrozen()
+                ? deadline.freezeNanos() > 0
+                : FrozenPrimary.isShownBy(turn.server.seen())
+                        && report.state() == ServerState.UNKNOWN
+                        && !turn.hasCome(deadline.awakeSince()
+                                + turn.timings().tolerance().toNanos());
+    }
+
     static void storageChanged(Turn turn, StorageView next) {
         turn.server = turn.server.with(d -> d.storage = next);
     }
@@ -330,6 +363,9 @@ final class ServerNews {
             d.mayWrite = running && (d.mayWrite || !turn.config.keepsHandsOff());
             d.sinceNanos = turn.now;
         });
+        if (running && turn.server.deadline().isFrozen()) {
+            frozen(turn);
+        }
     }
 
     /** A server whose directory holds standby.signal has not been promoted: that file goes before the first write is accepted. */

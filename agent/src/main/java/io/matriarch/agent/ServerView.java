@@ -40,6 +40,7 @@ import java.util.function.Consumer;
  * @param blockCheckedNanos when the leader was last asked whether its commits wait for a blocked replay here
  * @param trustFrom observations with a lower id were ordered before the last thing that was done to the server
  * @param storage what checks of its WAL have found
+ * @param deadline whether it has a write deadline, and whether that has frozen it
  */
 record ServerView(
         Presence presence,
@@ -69,7 +70,8 @@ record ServerView(
         long appliedNanos,
         long blockCheckedNanos,
         long trustFrom,
-        StorageView storage) {
+        StorageView storage,
+        WriteDeadline deadline) {
 
     /** Whether there are processes. */
     enum Presence {
@@ -110,7 +112,8 @@ record ServerView(
                 now,
                 now,
                 0,
-                StorageView.NONE);
+                StorageView.NONE,
+                WriteDeadline.none(now));
     }
 
     boolean isUp() {
@@ -136,6 +139,7 @@ record ServerView(
     ServerView up(boolean writes, long now) {
         return with(d -> {
             d.presence = Presence.UP;
+            d.deadline = deadline.withoutServer();
             d.storage = storage.afterStartOrStop();
             d.seen = PostgresReport.of(ServerState.UNKNOWN).with(seen.supplies().disks());
             d.mayWrite = writes;
@@ -161,6 +165,7 @@ record ServerView(
         return with(d -> {
             d.endWanted = mayWrite && presence == Presence.UP;
             d.presence = Presence.DOWN;
+            d.deadline = deadline.withoutServer();
             d.storage = storage.afterStartOrStop();
             d.directory = Optional.empty();
             d.seen = PostgresReport.of(ServerState.STOPPED).with(seen.supplies().disks());
@@ -215,6 +220,7 @@ record ServerView(
         long blockCheckedNanos;
         long trustFrom;
         StorageView storage;
+        WriteDeadline deadline;
 
         private Draft(ServerView view) {
             presence = view.presence;
@@ -245,6 +251,7 @@ record ServerView(
             blockCheckedNanos = view.blockCheckedNanos;
             trustFrom = view.trustFrom;
             storage = view.storage;
+            deadline = view.deadline;
         }
 
         private ServerView view() {
@@ -276,7 +283,8 @@ record ServerView(
                     appliedNanos,
                     blockCheckedNanos,
                     trustFrom,
-                    storage);
+                    storage,
+                    deadline);
         }
     }
 }

@@ -35,10 +35,17 @@ final class Singing {
     /** What did not come back while the agent itself was paused says nothing about the server. */
     static void discardPause(Turn turn, long lateNanos) {
         if (lateNanos > PAUSED.toNanos()) {
+            WriteDeadline.agentWoke(turn);
             var canary = turn.canary;
             turn.canary = canary.withPlain(canary.plain().shortenedBy(lateNanos))
                     .withCounted(canary.counted().shortenedBy(lateNanos));
         }
+    }
+
+    static void discardFreeze(Turn turn) {
+        var canary = turn.canary;
+        turn.canary = canary.withPlain(canary.plain().silentFrom(turn.now))
+                .withCounted(canary.counted().silentFrom(turn.now));
     }
 
     static void noteProgress(Turn turn) {
@@ -102,12 +109,16 @@ final class Singing {
                 .map(StoredStandbys::record)
                 .filter(record -> !record.inForce().contains(StandbySet.NONE))
                 .filter(record -> turn.acknowledging.counts(record.epoch(), record.current()))
-                .map(record -> new Count(record.epoch(), record.current()));
+                .map(record -> new Count(record.epoch(), record.current()))
+                .or(() -> turn.pledge
+                        .waiver()
+                        .filter(waiver -> !waiver.standbys().isEmpty())
+                        .map(waiver -> new Count(waiver.epoch(), waiver.standbys())));
     }
 
     /** Whether a commit shows that nobody else leads. */
     static boolean isVouchedForByStandbys(Turn turn, Lead goal) {
-        return count(turn, goal).isPresent();
+        return count(turn, goal).isPresent() && !turn.server.deadline().isFrozen();
     }
 
     static void sung(Turn turn, Input.Sung sung) {

@@ -40,6 +40,9 @@ record SiteLink(
     /** The first logins after a boot can fail for reasons of this host. */
     private static final int ATTEMPTS = 3;
 
+    /** In place of a number of attempts: the next result may be from before a stall of this agent. */
+    private static final int OUTDATED = -1;
+
     /**
      * @param attempts up to {@link #ATTEMPTS}, which an answer reaches at once
      * @param silentSinceNanos empty while it answers
@@ -55,7 +58,10 @@ record SiteLink(
         var link = turn.probe.site();
         var server = seen.server()
                 .filter(found -> system(turn).map(found.system()::equals).orElse(true));
-        var attempts = seen.server().isPresent() ? ATTEMPTS : Math.min(ATTEMPTS, link.attempts(seen.address()) + 1);
+        var before = link.attempts(seen.address());
+        var attempts = before == OUTDATED
+                ? ATTEMPTS - 1
+                : seen.server().isPresent() ? ATTEMPTS : Math.min(ATTEMPTS, before + 1);
         var silentSince = Optional.ofNullable(link.hosts.get(seen.address().value()))
                 .flatMap(Host::silentSinceNanos)
                 .or(() -> Optional.of(turn.now))
@@ -206,6 +212,18 @@ record SiteLink(
     static boolean startsWithoutLeader(Turn turn) {
         var settings = turn.config.settings();
         return SitePair.isIn(settings) && settings.inside().upstream().isPresent() && turn.mayTry();
+    }
+
+    /** The other site may be promoted while this primary is frozen. */
+    static void askAgain(Turn turn) {
+        var link = turn.probe.site();
+        var hosts = new TreeMap<>(link.hosts);
+        hosts.replaceAll((_, host) -> new Host(host.server, host.problem, OUTDATED, host.silentSinceNanos));
+        PrimaryProbe.siteChanged(turn, new SiteLink(hosts, link.primary, link.clientTarget, link.writable));
+    }
+
+    static boolean allowsThaw(Turn turn) {
+        return !isSuperseded(turn) && turn.probe.site().isKnown(turn.config);
     }
 
     /** Why no server may be promoted or started as primary here. */

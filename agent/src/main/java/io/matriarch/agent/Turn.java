@@ -77,6 +77,7 @@ final class Turn {
     private Optional<Long> deadline;
     private Optional<Long> guarded;
     private final boolean wrote;
+    private final long toldFreezeNanos;
     private boolean toBeGuarded;
     private long lastId;
     private long seed;
@@ -108,6 +109,7 @@ final class Turn {
         deadline = state.deadlineNanos();
         guarded = state.guardedNanos();
         wrote = state.server().mayWrite();
+        toldFreezeNanos = state.server().deadline().freezeNanos();
         lastId = state.lastId();
         seed = state.seed();
         quietUntil = now + LONGEST_SLEEP.toNanos();
@@ -115,9 +117,12 @@ final class Turn {
     }
 
     Step end() {
-        var moved = server.mayWrite() || toBeGuarded ? Optional.of(authorityNanos()) : Optional.<Long>empty();
-        if (!moved.equals(deadline)) {
-            actFirst(new Action.MoveDeadline(moved));
+        var moved = (server.mayWrite() && !isWaived()) || toBeGuarded
+                ? Optional.of(server.deadline().frozenSince().orElseGet(this::authorityNanos))
+                : Optional.<Long>empty();
+        var freezeNanos = server.deadline().freezeNanos();
+        if (!moved.equals(deadline) || (moved.isPresent() && freezeNanos != toldFreezeNanos)) {
+            actFirst(new Action.MoveDeadline(moved, freezeNanos));
         }
         // The first deadline of a server that was found running counts before the deadman has heard of it, and is not
         // moved
@@ -155,6 +160,35 @@ final class Turn {
         guarded = guarded.isPresent()
                 ? guarded.map(before -> until - before > 0 ? until : before)
                 : deadline.filter(told -> told == until);
+        if (deadline.filter(told -> told == until).isPresent()) {
+            WriteDeadline.acknowledged(this);
+        }
+    }
+
+    /** The watchdog is told to rest only when the next agent would know why. */
+    private boolean isWaived() {
+        return pledge.waiver().isPresent() && saved.waiver().isPresent();
+    }
+
+    boolean isWatchdogResting() {
+        return isWaived() && !hasDeadline();
+    }
+
+    boolean hasDeadline() {
+        return deadline.isPresent();
+    }
+
+    /** Returns since when the server is frozen. The watchdog is told so again, for its acknowledgement. */
+    long deadlinePassed() {
+        long since = deadline.map(told -> earlier(told, now)).orElse(now);
+        restartDeadline();
+        return since;
+    }
+
+    /** The next deadline counts before it is acknowledged, like the first one of a server that was found running. */
+    void restartDeadline() {
+        deadline = Optional.empty();
+        guarded = Optional.empty();
     }
 
     /**
@@ -401,6 +435,7 @@ final class Turn {
         var id = nextId();
         ServerTasks.killBegan(this, id);
         ServerNews.killBegan(this, id);
+        WriteDeadline.leadershipEnded(this);
         actFirst(new Action.Kill(id));
     }
 

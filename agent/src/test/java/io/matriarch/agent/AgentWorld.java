@@ -388,7 +388,10 @@ final class AgentWorld {
             now = next - now > 0 ? next : now;
             if (event != null && event.at() - now <= 0) {
                 events.remove();
-                step(event.input());
+                step(
+                        event.input() instanceof Input.Sung sung && vigil.isOver(event.at())
+                                ? new Input.Sung(sung.id(), sung.sentNanos(), new Outcome.TimedOut("frozen"))
+                                : event.input());
             } else if (step(new Input.Tick()).actions().isEmpty()) {
                 idleWakes++;
             }
@@ -431,7 +434,11 @@ final class AgentWorld {
     }
 
     boolean isWritable() {
-        return running.filter(role -> role == ServerRole.PRIMARY).isPresent();
+        return running.filter(role -> role == ServerRole.PRIMARY).isPresent() && !isFrozen();
+    }
+
+    boolean isFrozen() {
+        return running.isPresent() && vigil.isOver(now);
     }
 
     /** What was done to the server, without the looks. */
@@ -523,10 +530,10 @@ final class AgentWorld {
                 }
                 after(1, new Input.Saved(id, diskWorks));
             }
-            case Action.MoveDeadline(var until) -> {
+            case Action.MoveDeadline move -> {
                 if (deadmanAnswers) {
-                    vigil = until.<Vigil>map(Vigil.Guard::new).orElse(new Vigil.Rest());
-                    until.ifPresent(told -> after(1, new Input.DeadlineAcknowledged(told)));
+                    vigil = move.vigil();
+                    move.untilNanos().ifPresent(told -> after(1, new Input.DeadlineAcknowledged(told)));
                 }
             }
             case Action.LookAtArchive(var id, var _, var _) ->
@@ -586,7 +593,7 @@ final class AgentWorld {
     }
 
     private PostgresReport observeServer() {
-        if (leftovers || (silent && running.isPresent())) {
+        if (leftovers || isFrozen() || (silent && running.isPresent())) {
             return PostgresReport.of(ServerState.UNKNOWN);
         }
         if (running.isEmpty()) {
@@ -726,7 +733,7 @@ final class AgentWorld {
                 && holder.filter(other -> !other.equals(SELF.value())).isPresent()) {
             return new Acquisition.HeldBy(holder.get());
         }
-        if (epoch.isBefore(recorded)) {
+        if (epoch.isBefore(recorded) || (lease > 0 && recorded.isBefore(claim.leastRecorded()))) {
             return new Acquisition.StaleEpoch(recorded);
         }
         holder = Optional.of(SELF.value());

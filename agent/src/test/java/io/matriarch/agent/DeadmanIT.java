@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.agent.AgentProcesses.Agent;
 import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.deadman.Wire;
+import io.matriarch.agent.deadman.internal.StoppedProcesses;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
@@ -108,13 +109,19 @@ class DeadmanIT {
         }
     }
 
-    /** Nobody moves the deadline any more. The dead whom nobody has buried yet work nowhere. */
-    private static void assertDiesAtTheDeadline(Agent agent) {
-        assertDiesAt(
-                agent.writeDeadline(),
-                agent,
-                ProcessHandle.of(agent.postmaster()).orElseThrow(),
-                server(agent));
+    /** Reads the clock before it looks, so that a pause of this thread cannot count against the watchdog. */
+    private static void assertFreezesAtTheDeadline(Agent agent) {
+        var deadline = agent.writeDeadline();
+        Eventually.within(LIMIT, () -> {
+            var overdue = Duration.ofNanos(System.nanoTime() - deadline);
+            var runs = Processes.in(agent.home().resolve("data")).stream().anyMatch(StoppedProcesses::mayRun);
+            if (runs) {
+                assertThat(overdue).as("still running after the deadline").isLessThan(LATE);
+            }
+            return !runs;
+        });
+        assertThat(System.nanoTime()).as("not before").isGreaterThan(deadline);
+        assertThat(server(agent)).hasSizeGreaterThan(3);
     }
 
     private static void assertDiesAt(
@@ -140,21 +147,27 @@ class DeadmanIT {
     }
 
     @Test
-    void killsPostgresAtTheDeadlineWhenTheAgentIsKilled() throws Exception {
+    void freezesPostgresAtTheDeadlineUntilTheNextAgentHasTheKey() throws Exception {
         useExpiringLease();
+        agents.get(1).prepareSpare();
         var agent = leader();
+        var postmaster = agent.postmaster();
         agent.killAgent();
         assertThat(agent.accepts("CREATE TABLE t (i int)")).as("not before").isTrue();
-        assertDiesAtTheDeadline(agent);
-        Eventually.within(LIMIT, () -> deadman(agent).isEmpty());
+        assertFreezesAtTheDeadline(agent);
+
+        agent.resumeInSpare();
+        awaitLead(agent);
+        assertThat(agent.accepts("INSERT INTO t VALUES (1)")).isTrue();
+        assertThat(agent.postmaster()).isEqualTo(postmaster);
     }
 
     @Test
-    void killsPostgresAtTheDeadlineWhenTheAgentIsFrozen() throws Exception {
+    void freezesPostgresAtTheDeadlineWhenTheAgentIsFrozen() throws Exception {
         useExpiringLease();
         var agent = leader();
         agent.freezeAgent();
-        assertDiesAtTheDeadline(agent);
+        assertFreezesAtTheDeadline(agent);
     }
 
     @Test
@@ -163,6 +176,7 @@ class DeadmanIT {
         server(agent).forEach(process -> Agent.signal(process.pid(), "STOP"));
         agent.killAgent();
         assertDiesAtANewDeadline(agent);
+        Eventually.within(LIMIT, () -> deadman(agent).isEmpty());
     }
 
     @Test

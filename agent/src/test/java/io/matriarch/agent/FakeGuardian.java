@@ -20,7 +20,7 @@ final class FakeGuardian implements Guardian {
     @Override
     public void tell(Vigil vigil) {
         told = vigil;
-        if (there && vigil instanceof Vigil.Guard(var until)) {
+        if (there && vigil instanceof Vigil.Guard(var until, var _)) {
             acknowledged.accept(until);
         }
     }

@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.internal.deadman.FenceWatch;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.time.Duration;

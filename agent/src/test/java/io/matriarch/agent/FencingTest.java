@@ -25,13 +25,13 @@ class FencingTest {
     }
 
     @Test
-    void killsTheServerWhenEtcdHasNotAnsweredForTheTtlLessTheMargin() {
+    void freezesTheServerWhenEtcdHasNotAnsweredForTheTtlLessTheMargin() {
         var world = leader();
         world.etcdAnswers = false;
         world.runs(AUTHORITY.minus(TIMINGS.lease().renewEvery()).minusMillis(300));
         assertThat(world.isWritable()).isTrue();
         world.runs(TIMINGS.lease().renewEvery().plusMillis(300));
-        assertThat(world.works()).contains("Kill");
+        assertThat(world.isFrozen()).isTrue();
         assertThat(world.isWritable()).isFalse();
     }
 
@@ -117,7 +117,7 @@ class FencingTest {
         world.killWorks = false;
         world.etcdAnswers = false;
         world.looksHang = true;
-        world.runs(AUTHORITY.plusSeconds(1));
+        world.runs(Duration.ofSeconds(31));
         for (var i = 0; i < 200; i++) {
             assertThat(world.runs(Duration.ofMillis(10)).postgres().state())
                     .isIn(ServerState.STOPPING, ServerState.UNKNOWN);
@@ -129,7 +129,7 @@ class FencingTest {
         var world = leader();
         world.killWorks = false;
         world.etcdAnswers = false;
-        world.runs(AUTHORITY.plusSeconds(2));
+        world.runs(Duration.ofSeconds(32));
         assertThat(world.postgres().isStopped()).isFalse();
         assertThat(world.works().stream().filter("Kill"::equals).count()).isGreaterThan(5);
         world.killWorks = true;
@@ -181,7 +181,8 @@ class FencingTest {
     void doesNotTakeItsOwnKillForACrash() {
         var world = leader().agentRestarts();
         world.etcdAnswers = false;
-        world.attached().runs(Duration.ofSeconds(5));
+        world.attached().runs(Duration.ofSeconds(30));
+
         assertThat(world.postgres().state()).isEqualTo(ServerState.STOPPED);
     }
 
@@ -189,7 +190,7 @@ class FencingTest {
     void leadsAgainInPlaceWhenEtcdIsBack() {
         var world = leader();
         world.etcdAnswers = false;
-        world.runs(Duration.ofSeconds(20));
+        world.runs(Duration.ofSeconds(40));
         world.forgetsActions().etcdAnswers = true;
         world.runs(Duration.ofSeconds(3));
         assertThat(world.works()).startsWith("Acquire 1").contains("StartPrimary");
@@ -201,7 +202,8 @@ class FencingTest {
         var world = leader();
         world.keyHeld("pg-test-2", 2);
         world.runs(TIMINGS.lease().renewEvery().plusMillis(20));
-        assertThat(world.isWritable()).isFalse();
+
+        assertThat(world.running).isEmpty();
     }
 
     @Test
@@ -232,7 +234,8 @@ class FencingTest {
         var world = leader().agentRestarts();
         world.keyHeld("pg-test-2", 2);
         world.runs(Duration.ofMillis(50));
-        assertThat(world.isWritable()).isFalse();
+
+        assertThat(world.running).isEmpty();
     }
 
     @Test
@@ -260,7 +263,8 @@ class FencingTest {
         var world = leader().agentRestarts().attached();
         world.settles().keyHeld("pg-test-2", 2);
         world.runs(TIMINGS.lease().renewEvery().plusMillis(20));
-        assertThat(world.isWritable()).isFalse();
+
+        assertThat(world.running).isEmpty();
         assertThat(world.state.deadlineNanos()).isEmpty();
     }
 
@@ -301,11 +305,11 @@ class FencingTest {
     }
 
     @Test
-    void aRestartedAgentThatFindsNoDeadmanGivesAPrimaryASecondToBeProvenItsOwn() {
+    void aRestartedAgentThatFindsNoDeadmanFreezesAPrimaryUntilItIsProvenItsOwn() {
         var world = leader();
         world.vigil = new Vigil.Unwatched();
         world.etcdAnswers = false;
-        world.agentRestarts().runs(Duration.ofMillis(1_050));
+        world.agentRestarts().runs(Duration.ofMillis(1));
         assertThat(world.isWritable()).isFalse();
 
         var proven = leader();
@@ -360,7 +364,7 @@ class FencingTest {
                 .findFirst()
                 .orElseThrow();
         assertThat(world.actions.subList(0, world.actions.indexOf(promotion)).stream()
-                        .flatMap(action -> action instanceof Action.MoveDeadline(var until)
+                        .flatMap(action -> action instanceof Action.MoveDeadline(var until, var _)
                                 ? Stream.of(until.isPresent())
                                 : Stream.<Boolean>empty()))
                 .endsWith(true, false, true);

@@ -43,10 +43,10 @@ class PrimaryProbeTest {
     }
 
     @Test
-    void needsNoProbeWhereTheLeaseDecides() {
+    void probesInAsyncModeTooBecauseThePrimaryMayBeFrozen() {
         var world = standby(false);
         world.streams = false;
 
-        assertThat(world.runs(Duration.ofSeconds(5)).actions).noneMatch(Action.Probe.class::isInstance);
+        assertThat(world.runs(Duration.ofSeconds(5)).actions).anyMatch(Action.Probe.class::isInstance);
     }
 }

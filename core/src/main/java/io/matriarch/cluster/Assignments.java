@@ -22,6 +22,7 @@ import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteSwitch;
+import io.matriarch.protocol.internal.sync.DeadlineWaiver;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.util.List;
 import java.util.Optional;
@@ -79,11 +80,12 @@ public final class Assignments {
     private Assignment steadily(Leadership leader, InstanceId id) {
         if (leader.instance().equals(id)) {
             return lead(
-                    leader.epoch(),
-                    false,
-                    Optional.empty(),
-                    new Quorum(state.standbys(), Optional.empty()),
-                    ownHistory());
+                            leader.epoch(),
+                            false,
+                            Optional.empty(),
+                            new Quorum(state.standbys(), Optional.empty()),
+                            ownHistory())
+                    .waiving(DeadlineWaiver.of(state));
         }
         var plainly = follow(leader.epoch(), leader.instance(), true).keeping(Optional.of(history(leader, id)));
         var relayed = Relays.of(state, id)

@@ -7,6 +7,7 @@ import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Lsn;
@@ -20,7 +21,7 @@ import java.util.TreeSet;
 
 /**
  * Durability mode async: no standby is promoted before the old primary is fenced. That is certain when its agent reports PostgreSQL stopped;
- * when its lease has expired, because it stops itself before that; or, where the host is reachable and the agent is not, when PostgreSQL was
+ * when its lease has expired, because it is frozen before that; or, where the host is reachable and the agent is not, when PostgreSQL was
  * killed over SSH.
  */
 final class AsyncFailover implements FailoverRule {
@@ -31,6 +32,7 @@ final class AsyncFailover implements FailoverRule {
     private final Timings timings;
     private final Instant now;
     private final Confirmation confirmation;
+    private final SilentAgent agent;
 
     AsyncFailover(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
         this.state = state;
@@ -38,6 +40,7 @@ final class AsyncFailover implements FailoverRule {
         this.seen = seen;
         this.timings = timings;
         this.now = now;
+        this.agent = new SilentAgent(state, leader, seen, timings, now);
         this.confirmation = new Confirmation(state, leader, seen, timings, now);
     }
 
@@ -157,6 +160,9 @@ final class AsyncFailover implements FailoverRule {
                     ? waitForEtcd(evidence(unhealthy))
                     : promoteBest(evidence(unhealthy), now.minus(timings.silence()), overdue.get());
         }
+        if (agent.reportsFreeze()) {
+            return wait("primary-frozen", agent.reasonToWait(), evidence(unhealthy), Need.LEADER_KEY);
+        }
         return wait(
                 "leader-unhealthy",
                 unhealthy.mayBeSlowness()
@@ -189,6 +195,10 @@ final class AsyncFailover implements FailoverRule {
     }
 
     private Optional<String> hung() {
+        if (agent.reportsFreeze()) {
+            return Optional.of("the primary is frozen and has not got the leader key back")
+                    .filter(_ -> agent.isFrozenTooLong());
+        }
         return WalProgress.isHung(state, leader, seen, timings, now)
                 ? Optional.of("the primary has made no WAL progress for %d s"
                         .formatted(timings.stall().toSeconds()))
@@ -243,7 +253,7 @@ final class AsyncFailover implements FailoverRule {
         };
     }
 
-    /** The lease is over, so a living agent has stopped PostgreSQL. Where that can be made sure of over SSH, it is. */
+    /** The lease is over, so PostgreSQL is frozen or dead. Before a standby is promoted, it is killed over SSH where that is possible. */
     private Assessment whenLeaseIsOver(LeaderCondition.Unreachable gone, List<Evidence> evidence) {
         if (state.isStandby()) {
             return promoteBest(
@@ -256,7 +266,10 @@ final class AsyncFailover implements FailoverRule {
         var fenced = fencedAt.isPresent();
         // Another fence would only kill the agent that was started after the last one, and is slow to report.
         var starting = node.isAttached() && node.changes().fencedSinceReport();
-        if (gone.hostAnswers() && !fenced && !starting) {
+        if (!node.changes().fencedSinceReport() && agent.mayBeFrozen(gone) && !agent.isFrozenTooLong()) {
+            return wait("primary-frozen", agent.reasonToWait(), evidence, Need.LEADER_KEY);
+        }
+        if (gone.hostAnswers() && !fenced && !starting && hasCandidate()) {
             return wait(
                     "fencing",
                     "the lease has expired and the host is reachable but its agent is not: fencing PostgreSQL over SSH",
@@ -283,6 +296,16 @@ final class AsyncFailover implements FailoverRule {
         // Where its agent did not end PostgreSQL, that wrote on until it was killed.
         var silentSince = fencedAt.filter(seen.keySince()::isBefore).orElse(seen.keySince());
         return promoteBest(evidence, silentSince, "the primary is unreachable and its lease has expired");
+    }
+
+    /** With any lag, because {@code failover --force} needs the fence too. So does a restore. */
+    private boolean hasCandidate() {
+        return state.instances().values().stream()
+                        .flatMap(member -> member.task().stream())
+                        .anyMatch(task -> task.kind() == TaskKind.RESTORE)
+                || rank(seen.keySince(), lastKnownEnd(), Long.MAX_VALUE, false)
+                        .best()
+                        .isPresent();
     }
 
     /** The most advanced that is near enough; so all standbys that can be asked are heard first, for a bounded time. */

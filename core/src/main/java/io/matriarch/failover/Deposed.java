@@ -3,11 +3,12 @@ package io.matriarch.failover;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.report.FrozenPrimary;
 import java.util.List;
 
 /**
- * Leaders that were replaced in durability mode async without anybody having seen them stop. On a machine that stood still the clock did, too, so
- * its deadman believes in a lease that is long over. Its agent learns better from etcd at once; where there is none, only a fence ends it sooner.
+ * Primaries that were replaced without having been seen to stop. One may be frozen, run without a write deadline, or be on a machine whose clock
+ * stood still. Its agent learns of the failover from etcd; without an agent, only a fence ends it.
  */
 public final class Deposed {
 
@@ -18,7 +19,7 @@ public final class Deposed {
      * is behind the journal would kill one that leads again.
      */
     public static List<InstanceId> toBeFenced(ClusterState state, Observations seen) {
-        if (state.isQuorum() || state.paused() || state.change().isPresent()) {
+        if (state.paused() || state.change().isPresent()) {
             return List.of();
         }
         return state.leader()
@@ -36,7 +37,7 @@ public final class Deposed {
                 && !node.changes().fencedSinceReport()
                 && node.report()
                         .filter(last -> last.postgres().mayBeWritable()
-                                && last.heldEpoch().isPresent())
+                                && (last.heldEpoch().isPresent() || FrozenPrimary.isShownBy(last.postgres())))
                         .filter(last -> last.accepted().isBefore(successor.epoch()))
                         .isPresent();
     }

@@ -34,6 +34,7 @@ final class Revocation implements FailoverRule {
     private final Instant now;
     private final SynchronousStandbys standbys;
     private final WalTrust trust;
+    private final SilentAgent agent;
 
     Revocation(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
         this.state = state;
@@ -41,6 +42,7 @@ final class Revocation implements FailoverRule {
         this.seen = seen;
         this.timings = timings;
         this.now = now;
+        this.agent = new SilentAgent(state, leader, seen, timings, now);
         this.trust = new WalTrust(state, seen);
         this.standbys = new SynchronousStandbys(state, leader, seen, timings, now);
     }
@@ -164,6 +166,9 @@ final class Revocation implements FailoverRule {
         if (unhealthy.trouble() == Trouble.DESERTED) {
             standbys.unconnected().forEach(standby -> said.add(cutOff(standby), Testimony.CUT_OFF));
         }
+        if (!said.isEnough() && agent.reportsFreeze()) {
+            return wait("primary-frozen", agent.reasonToWait(), said.evidence());
+        }
         if (!said.isEnough()) {
             return wait(
                     "leader-unhealthy",
@@ -189,10 +194,19 @@ final class Revocation implements FailoverRule {
     @Override
     public Assessment whenUnreachable(LeaderCondition.Unreachable gone) {
         var said = said(gone);
+        if (agent.isAbsentTooLong() && isRevocable()) {
+            return revoke(
+                    "the primary has had no agent for %d s"
+                            .formatted(agent.timeout().toSeconds()),
+                    said.evidence());
+        }
         var hearing = standbys.witnesses(true);
         hearing.forEach(
                 standby -> said.add(new Evidence.StandbyReceives(standby, positionOf(standby), now), Testimony.LIVES));
-        var settled = isHung() || isGone(gone) || wasReplacedByDamagedStandby();
+        // Without its agent's heartbeat writes, an idle primary makes no WAL progress.
+        var settled = (isHung() && agent.hasHeardOthersFor(timings.tolerance()))
+                || isGone(gone)
+                || wasReplacedByDamagedStandby();
         standbys.witnesses(false)
                 .forEach(standby -> said.add(cutOff(standby), settled ? Testimony.CUT_OFF : Testimony.NOTHING));
         if (!hearing.isEmpty()) {
@@ -237,7 +251,7 @@ final class Revocation implements FailoverRule {
     }
 
     private boolean isHung() {
-        return WalProgress.isHung(state, leader, seen, timings, now);
+        return agent.reportsFreeze() ? agent.isFrozenTooLong() : WalProgress.isHung(state, leader, seen, timings, now);
     }
 
     private Testimony said(LeaderCondition condition) {

@@ -561,6 +561,7 @@ public final class ClusterActor
         if (stall.isCatchingUp(clock.instant()) || isBehindItsNews()) {
             return Effect().noReply();
         }
+        seen = stall.sinceLastAbsence(seen);
         var imported = deciderKey(state)
                 .map(key -> key.advance(state, lastSequenceNumber(context), seen, clock.instant()))
                 .orElse(List.of());

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.failover.Observations;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -11,6 +12,9 @@ final class OwnStall {
     /** The longest time between two ticks is 1 s. */
     private static final Duration NOTICEABLE = Duration.ofMillis(1500);
 
+    /** After a longer one, the timeouts that count what this orchestrator has watched begin again. */
+    private static final Duration ABSENCE = Duration.ofSeconds(10);
+
     private static final Duration CATCHING_UP = Duration.ofMillis(100);
 
     /** Under a load that lets the actor run only in short bursts, it must still come to decide. */
@@ -19,9 +23,13 @@ final class OwnStall {
     private Instant ranAt = Instant.MAX;
     private Instant caughtUpAt = Instant.MIN;
     private int inARow;
+    private Instant resumedAt = Instant.MIN;
 
     /** Call it whenever the actor could decide. */
     boolean isCatchingUp(Instant now) {
+        if (ranAt.isBefore(now.minus(ABSENCE))) {
+            resumedAt = now;
+        }
         if (inARow < MOST_IN_A_ROW && ranAt.isBefore(now.minus(NOTICEABLE))) {
             caughtUpAt = now.plus(CATCHING_UP);
             inARow++;
@@ -37,5 +45,9 @@ final class OwnStall {
     /** A write to the journal may take long, and the actor has its own way to catch up after that. */
     void wrote(Instant now) {
         ranAt = now;
+    }
+
+    Observations sinceLastAbsence(Observations seen) {
+        return seen.startedAt().isBefore(resumedAt) ? seen.restarted(resumedAt) : seen;
     }
 }

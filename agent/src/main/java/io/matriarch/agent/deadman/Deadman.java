@@ -1,5 +1,7 @@
 package io.matriarch.agent.deadman;
 
+import io.matriarch.agent.deadman.internal.StoppedProcesses;
+import io.matriarch.agent.deadman.internal.WatchdogRule;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -7,20 +9,24 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Kills the server when the deadline has passed, and goes on until nothing of it is left. It ends by itself when there is nothing
+ * Freezes, thaws and kills the server by the {@link WatchdogRule}. It ends by itself when there is nothing
  * to guard and nobody is connected, so that no host keeps one without a reason.
  */
 final class Deadman {
 
-    /** The agent goes first: what it kills itself it knows the reason of. */
-    static final Duration AGENT_GOES_FIRST = Duration.ofMillis(50);
+    /** A signal takes a shell, which a stalled disk can hold up. A server that cannot be frozen in this time is killed. */
+    private static final Duration SIGNAL_TIMEOUT = Duration.ofMillis(300);
 
-    /** PostgreSQL takes some ten milliseconds for an immediate shutdown. Whoever has not gone by then does not listen. */
-    private static final Duration BETWEEN_QUIT_AND_KILL = Duration.ofMillis(100);
+    private static final Duration WHILE_FROZEN = Duration.ofMillis(50);
 
     private static final Duration BETWEEN_KILLS = Duration.ofMillis(2);
 
@@ -41,7 +47,11 @@ final class Deadman {
     /** How often it was said that there is nothing to guard. */
     private volatile long rests;
 
+    /** How many scans in a row have found every process stopped. The first can miss a child that was just forked. */
+    private int stoppedScans;
+
     // Guarded by this.
+    private boolean mayBeFrozen;
     private int connected;
     private long calls;
     private long obeyed;
@@ -56,6 +66,7 @@ final class Deadman {
         this.ticker = ticker;
         watcher = Thread.currentThread();
         home = data;
+        mayBeFrozen = vigil.isOver(ticker.nanos());
         callNotAfter = ticker.nanos() + FIRST_CALL.toNanos();
     }
 
@@ -108,6 +119,7 @@ final class Deadman {
             return false;
         }
         obeyed = call;
+        mayBeFrozen |= vigil.isOver(ticker.nanos());
         vigil = order.vigil();
         if (vigil instanceof Vigil.Rest) {
             rests++;
@@ -149,15 +161,52 @@ final class Deadman {
 
     private void look() {
         var now = ticker.nanos();
-        switch (vigil) {
-            case Vigil.Guard guard
-            when guard.isOver(now - AGENT_GOES_FIRST.toNanos()) -> {
+        var order = vigil;
+        var left = order.isOver(now) ? left() : List.<Processes.Stat>of();
+        var continued = stoppedScans > 1
+                && left.stream()
+                        .anyMatch(stat -> stat.command().equals("postgres") && !StoppedProcesses.isStopped(stat));
+        switch (WatchdogRule.at(now, order, continued)) {
+            case LET_RUN -> {
+                thaw();
+                nap(
+                        order instanceof Vigil.Guard guard
+                                ? guard.untilNanos() - ticker.nanos()
+                                : wasCalled() ? LONGEST_NAP.toNanos() : FIRST_CALL.toNanos());
+            }
+            case FREEZE -> {
+                freeze(left);
+                nap(WHILE_FROZEN.toNanos());
+            }
+            case KILL -> {
                 strike();
                 nap(BETWEEN_LOOKS.toNanos());
             }
-            case Vigil.Guard(var until) -> nap(until + AGENT_GOES_FIRST.toNanos() - now);
-            case Vigil.Rest _, Vigil.Unwatched _ -> nap(wasCalled() ? LONGEST_NAP.toNanos() : FIRST_CALL.toNanos());
         }
+    }
+
+    private void freeze(List<Processes.Stat> left) {
+        setMayBeFrozen(true);
+        stoppedScans = left.stream().allMatch(StoppedProcesses::isStopped) ? Math.min(2, stoppedScans + 1) : 0;
+        var running = left.stream().filter(StoppedProcesses::mayRun).toList();
+        if (!running.isEmpty() && !signal("STOP", running)) {
+            strike();
+        }
+    }
+
+    private void thaw() {
+        stoppedScans = 0;
+        if (setMayBeFrozen(false) && !signal("CONT", left())) {
+            setMayBeFrozen(true);
+            LockSupport.unpark(watcher);
+        }
+    }
+
+    /** Returns the value before. */
+    private synchronized boolean setMayBeFrozen(boolean frozen) {
+        var before = mayBeFrozen;
+        mayBeFrozen = frozen;
+        return before;
     }
 
     private static void nap(long nanos) {
@@ -172,8 +221,14 @@ final class Deadman {
         return connected > 0 || (calls == 0 && ticker.nanos() - callNotAfter < 0);
     }
 
+    private synchronized boolean isToBeThawed() {
+        return mayBeFrozen && !vigil.isOver(ticker.nanos());
+    }
+
     private boolean isNeeded() {
-        return isAttended() || (vigil instanceof Vigil.Guard && !(vigil.isOver(ticker.nanos()) && left().isEmpty()));
+        return isAttended()
+                || isToBeThawed()
+                || (vigil instanceof Vigil.Guard && !(vigil.isOver(ticker.nanos()) && left().isEmpty()));
     }
 
     /** Goes on until nothing is left, or an agent has seen that nothing is: what it starts then is another server. */
@@ -184,12 +239,9 @@ final class Deadman {
             return;
         }
         var begun = ticker.nanos();
-        quit(left);
         while (!left.isEmpty() && rests == rested) {
             var since = ticker.nanos() - begun;
-            if (since >= BETWEEN_QUIT_AND_KILL.toNanos() || left.stream().anyMatch(Processes.Stat::isStopped)) {
-                left.forEach(stat -> ProcessHandle.of(stat.pid()).ifPresent(ProcessHandle::destroyForcibly));
-            }
+            left.forEach(stat -> ProcessHandle.of(stat.pid()).ifPresent(ProcessHandle::destroyForcibly));
             nap((since < KILL_PATIENCE.toNanos() ? BETWEEN_KILLS : BETWEEN_LOOKS).toNanos());
             left = left();
         }
@@ -202,20 +254,23 @@ final class Deadman {
         return Processes.in(home);
     }
 
-    /** SIGQUIT to the postmaster. What sends it has to be read from a disk first: nothing waits for that, and SIGKILL follows. */
-    private static void quit(List<Processes.Stat> left) {
-        var postmaster = left.getFirst().pid();
-        Thread.ofPlatform().daemon().name("quit").start(() -> {
-            try {
-                signal("QUIT", postmaster);
-            } catch (IOException unable) {
-                System.err.println("watchdog: cannot send SIGQUIT: " + unable.getMessage());
-            }
-        });
-    }
-
-    /** Java itself knows SIGTERM and SIGKILL. */
-    static void signal(String name, long process) throws IOException {
-        new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + process).start();
+    /** Java itself sends only SIGTERM and SIGKILL. Returns whether the shell has ended in time. */
+    static boolean signal(String name, List<Processes.Stat> processes) {
+        var command = new ArrayList<>(List.of("/bin/sh", "-c", "kill -s \"$@\"", "sh", name));
+        processes.forEach(process -> command.add(Long.toString(process.pid())));
+        var sent = new FutureTask<>(() -> new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .waitFor());
+        Thread.ofPlatform().daemon().name("signal").start(sent);
+        try {
+            var _ = sent.get(SIGNAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException failed) {
+            return false;
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 }

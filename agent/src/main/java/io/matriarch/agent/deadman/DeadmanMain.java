@@ -1,5 +1,7 @@
 package io.matriarch.agent.deadman;
 
+import io.matriarch.agent.deadman.internal.StoppedProcesses;
+import io.matriarch.agent.deadman.internal.WatchdogRule;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -35,10 +37,14 @@ public final class DeadmanMain {
     }
 
     /** Everything that a strike needs is loaded now: when it comes, the disk with the classes may stand still. */
-    private static void rehearse() throws IOException {
+    private static void rehearse() {
         Processes.in(Path.of("/nowhere"));
-        Processes.isAlive(ProcessHandle.current().pid());
+
         ProcessHandle.of(Long.MAX_VALUE).ifPresent(ProcessHandle::destroyForcibly);
-        Deadman.signal("0", ProcessHandle.current().pid());
+        var _ = WatchdogRule.at(0, new Vigil.Guard(0), false);
+        Deadman.signal(
+                "0",
+                Processes.alive(ProcessHandle.current().pid()).filter(StoppedProcesses::mayRun).stream()
+                        .toList());
     }
 }

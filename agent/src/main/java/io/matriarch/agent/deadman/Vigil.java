@@ -5,24 +5,30 @@ import java.util.Optional;
 /** Until when the server may accept writes, as far as a deadman knows. Times are those of the machine's monotonic clock. */
 public sealed interface Vigil {
 
-    /** It dies at that moment, unless the deadline is moved. */
-    record Guard(long untilNanos) implements Vigil {}
+    /** It is frozen at that moment and killed {@code freezeNanos} later, unless the deadline is moved. */
+    record Guard(long untilNanos, long freezeNanos) implements Vigil {
 
-    /** It cannot accept writes, so it is left alone. */
+        /** It is killed at that moment. */
+        public Guard(long untilNanos) {
+            this(untilNanos, 0);
+        }
+    }
+
+    /** It cannot accept writes or needs no deadline, so it is left alone. */
     record Rest() implements Vigil {}
 
     /** No deadman answers: nobody knows. */
     record Unwatched() implements Vigil {}
 
-    /** Whether the server has to die now. */
+    /** Whether the server has to stop now. */
     default boolean isOver(long nowNanos) {
-        return this instanceof Guard(var until) && nowNanos - until >= 0;
+        return this instanceof Guard(var until, var _) && nowNanos - until >= 0;
     }
 
-    /** As it is said over the socket: {@code guard 1234} or {@code rest}. */
+    /** As it is said over the socket: {@code guard UNTIL}, {@code guard UNTIL FREEZE} or {@code rest}. A watchdog of 0.4.0 hangs up on the second, and is replaced. */
     default String line() {
         return switch (this) {
-            case Guard(var until) -> "guard " + until;
+            case Guard(var until, var freeze) -> "guard " + until + (freeze == 0 ? "" : " " + freeze);
             case Rest _ -> "rest";
             case Unwatched _ -> "unwatched";
         };
@@ -33,9 +39,10 @@ public sealed interface Vigil {
         if (line.equals("rest")) {
             return Optional.of(new Rest());
         }
+        var words = line.split(" ", 3);
         try {
             return line.startsWith("guard ")
-                    ? Optional.of(new Guard(Long.parseLong(line.substring("guard ".length()))))
+                    ? Optional.of(new Guard(Long.parseLong(words[1]), words.length > 2 ? Long.parseLong(words[2]) : 0))
                     : Optional.empty();
         } catch (NumberFormatException unknown) {
             return Optional.empty();

@@ -1,5 +1,5 @@
 /**
- * The deadman: a second, tiny process beside each agent that kills PostgreSQL when the fencing deadline passes and nobody moves
+ * The deadman: a second, tiny process beside each agent that freezes and later kills PostgreSQL when the fencing deadline passes and nobody moves
  * it, because the agent is gone, frozen or starved. {@code DeadmanMain} is its beginning.
  * Hosts run it where the native one, {@code src/main/c/watchdog.c}, cannot run.
  *

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.deadman.internal.StoppedProcesses;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.Counted;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
@@ -535,6 +536,11 @@ public final class LocalPostgres implements PostgresServer {
     public Outcome kill() {
         endedOnPurpose = true;
         return postmaster.kill();
+    }
+
+    @Override
+    public boolean isFrozen() {
+        return processes.all().stream().noneMatch(StoppedProcesses::mayRun);
     }
 
     @Override

@@ -117,6 +117,11 @@ public interface PostgresServer extends AutoCloseable {
     /** Ends every process of this data directory at once and returns when none is left: the fence. */
     Outcome kill();
 
+    /** Whether no process of this data directory can run before it gets SIGCONT. */
+    default boolean isFrozen() {
+        return false;
+    }
+
     /** @param endsFile whether a cluster with an archive begins another WAL file, which has the last one archived */
     Outcome checkpoint(boolean endsFile);
 

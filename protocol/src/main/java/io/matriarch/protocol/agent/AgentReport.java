@@ -33,6 +33,7 @@ import java.util.Optional;
  * @param newerConfiguration added by the orchestrator, never by an agent: what it found on a host of this cluster when it connected
  * @param storage damaged WAL, rewinds and clones; absent if there are none
  * @param clients only in the reports to an orchestrator, and absent from 0.3.0
+ * @param onlyMember true while the primary may run without a write deadline because it knows of no other member; absent otherwise
  */
 public record AgentReport(
         long sequence,
@@ -54,7 +55,54 @@ public record AgentReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<NewerConfiguration> newerConfiguration,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<StorageReport> storage,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteReport> site,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ClientsReport> clients) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ClientsReport> clients,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> onlyMember) {
+
+    /** Of an instance that does not count on being the only member. */
+    public AgentReport(
+            long sequence,
+            InstanceId instance,
+            Epoch accepted,
+            PostgresReport postgres,
+            Optional<Epoch> heldEpoch,
+            Duration authority,
+            Optional<Activity> activity,
+            List<Outcome> outcomes,
+            Optional<String> obstacle,
+            Optional<Epoch> pledged,
+            Optional<Ailment> ailment,
+            List<String> troubles,
+            Optional<Appeal> appeal,
+            Optional<ArchiveReport> archive,
+            Optional<HostProbe> probe,
+            Optional<Epoch> awaitsFirstWrite,
+            Optional<NewerConfiguration> newerConfiguration,
+            Optional<StorageReport> storage,
+            Optional<SiteReport> site,
+            Optional<ClientsReport> clients) {
+        this(
+                sequence,
+                instance,
+                accepted,
+                postgres,
+                heldEpoch,
+                authority,
+                activity,
+                outcomes,
+                obstacle,
+                pledged,
+                ailment,
+                troubles,
+                appeal,
+                archive,
+                probe,
+                awaitsFirstWrite,
+                newerConfiguration,
+                storage,
+                site,
+                clients,
+                Optional.empty());
+    }
 
     /** Without a report on its clients. */
     public AgentReport(
@@ -261,7 +309,8 @@ public record AgentReport(
                 found,
                 storage,
                 site,
-                seen);
+                seen,
+                onlyMember);
     }
 
     /** What a server suffers from that runs and answers. */
@@ -414,6 +463,7 @@ public record AgentReport(
                 && awaitsFirstWrite.equals(other.awaitsFirstWrite)
                 && newerConfiguration.equals(other.newerConfiguration)
                 && storage.equals(other.storage)
+                && onlyMember.equals(other.onlyMember)
                 && clients.flatMap(ClientsReport::progress).equals(other.clients.flatMap(ClientsReport::progress))
                 && site.map(SiteReport::withoutFigures).equals(other.site.map(SiteReport::withoutFigures))
                 && postgres.saysTheSameAs(other.postgres);

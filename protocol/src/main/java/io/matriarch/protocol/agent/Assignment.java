@@ -14,6 +14,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.sync.DeadlineWaiver;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.util.Optional;
 
@@ -45,6 +46,7 @@ public sealed interface Assignment {
      * @param history what it had as primary before, so that an older copy of the data directory is not started; and what was given up
      * @param site the direction of its pair, which the configuration may bring only later
      * @param standbyEpoch the epoch of a standby leader that it replaces. It then takes the key from that leader, and from no later one
+     * @param waiver why it may run without a write deadline; a decider of 0.4.0 or earlier sends none
      */
     record Lead(
             Epoch epoch,
@@ -57,8 +59,37 @@ public sealed interface Assignment {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> timeline,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecordedHistory> history,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteRecord> site,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> standbyEpoch)
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> standbyEpoch,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DeadlineWaiver> waiver)
             implements Assignment {
+
+        /** With a write deadline. */
+        public Lead(
+                Epoch epoch,
+                boolean mayInitialize,
+                Optional<SystemIdentifier> system,
+                Optional<Lsn> notBefore,
+                Optional<Quorum> quorum,
+                Optional<OperationId> restored,
+                Optional<UpstreamSpec> upstream,
+                Optional<Timeline> timeline,
+                Optional<RecordedHistory> history,
+                Optional<SiteRecord> site,
+                Optional<Epoch> standbyEpoch) {
+            this(
+                    epoch,
+                    mayInitialize,
+                    system,
+                    notBefore,
+                    quorum,
+                    restored,
+                    upstream,
+                    timeline,
+                    history,
+                    site,
+                    standbyEpoch,
+                    Optional.empty());
+        }
 
         /** One that replaces no standby leader. */
         public Lead(
@@ -149,7 +180,8 @@ public sealed interface Assignment {
                     timeline,
                     history,
                     site,
-                    standbyEpoch);
+                    standbyEpoch,
+                    waiver);
         }
 
         /** The same for a primary whose promotion is in the journal. */
@@ -165,7 +197,8 @@ public sealed interface Assignment {
                     timeline,
                     recorded,
                     site,
-                    standbyEpoch);
+                    standbyEpoch,
+                    waiver);
         }
 
         /** The same in one of two sites. */
@@ -181,7 +214,8 @@ public sealed interface Assignment {
                     timeline,
                     history,
                     record,
-                    standbyEpoch);
+                    standbyEpoch,
+                    waiver);
         }
 
         /** The same in place of the standby leader of that epoch. */
@@ -197,7 +231,25 @@ public sealed interface Assignment {
                     timeline,
                     history,
                     site,
-                    standbyLeader);
+                    standbyLeader,
+                    waiver);
+        }
+
+        /** The same with that reason to run without a write deadline. */
+        public Lead waiving(Optional<DeadlineWaiver> reason) {
+            return new Lead(
+                    epoch,
+                    mayInitialize,
+                    system,
+                    notBefore,
+                    quorum,
+                    restored,
+                    upstream,
+                    timeline,
+                    history,
+                    site,
+                    standbyEpoch,
+                    reason);
         }
     }
 

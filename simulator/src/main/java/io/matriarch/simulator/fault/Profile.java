@@ -85,7 +85,9 @@ public record Profile(
         SITES,
 
         /** A careless operator gives sequences of commands among the faults. */
-        OPERATOR;
+        OPERATOR,
+        /** Only Matriarch's own processes and etcd fail. */
+        HARM;
 
         /** Whether the hosts of its plans have zones. */
         public boolean hasZones() {
@@ -233,6 +235,7 @@ public record Profile(
                     case OPERATIONS -> OperationPlans.draw(chance);
                     case SITES -> OperationPlans.ofSites(chance);
                     case OPERATOR -> CarelessPlans.draw(chance);
+                    case HARM -> HarmPlans.draw(chance, room, durability == Durability.QUORUM);
                     case STALLS -> Stalls.draw(kinds, chance, room);
                     case UNATTENDED_SINGLE -> UnattendedPlans.throughout(List.of(single(chance, room)), chance, room);
                     case UNATTENDED_CASCADE -> UnattendedPlans.throughout(cascade(chance, room), chance, room);
@@ -426,6 +429,7 @@ public record Profile(
         add(all, "async-operations", operations, Style.OPERATIONS, OperationPlans.KINDS);
         addSites(all);
         addOperator(all);
+        addHarm(all);
         var zoneLoss = "all hosts of one of three zones fail at once";
         add(all, inQuorumMode("zone-loss", zoneLoss, Style.ZONE_LOSS, ZonePlans.KINDS));
         add(
@@ -476,6 +480,12 @@ public record Profile(
         var sentence = "a careless operator gives sequences of commands among the faults";
         add(all, "operator", sentence, Style.OPERATOR, CarelessPlans.KINDS);
         add(all, inQuorumMode("quorum-operator", sentence, Style.OPERATOR, CarelessPlans.KINDS));
+    }
+
+    private static void addHarm(Map<String, Profile> all) {
+        var sentence = "agents, orchestrators and etcd fail, and no postmaster may end";
+        add(all, "harm", sentence, Style.HARM, HarmPlans.KINDS);
+        add(all, inQuorumMode("quorum-harm", sentence, Style.HARM, HarmPlans.KINDS));
     }
 
     private static void addSync(Map<String, Profile> all) {

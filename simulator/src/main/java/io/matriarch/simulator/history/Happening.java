@@ -147,6 +147,9 @@ public sealed interface Happening {
     /** Its agent, or the next one, has started another. */
     record DeadmanReplaced(InstanceId instance) implements Happening {}
 
+    /** The watchdog process was told to rest beside a running primary, or has a deadline again. */
+    record DeadlineWaived(InstanceId instance, boolean waived) implements Happening {}
+
     // etcd, as it is committed
 
     record KeyTaken(String holder, Epoch epoch, long revision) implements Happening {}

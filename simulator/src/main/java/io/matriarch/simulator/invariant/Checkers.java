@@ -42,6 +42,7 @@ import io.matriarch.simulator.invariant.internal.lease.NoWriteOnAnOldTimeline;
 import io.matriarch.simulator.invariant.internal.lease.NobodyIsChosenWithoutEtcd;
 import io.matriarch.simulator.invariant.internal.lease.OnePrimaryAtATime;
 import io.matriarch.simulator.invariant.internal.lease.PledgeBeforeAnswer;
+import io.matriarch.simulator.invariant.internal.lease.PostmastersOutliveOurFaults;
 import io.matriarch.simulator.invariant.internal.lease.RestartsAreAffirmed;
 import io.matriarch.simulator.invariant.internal.lease.WritableOnlyUnderAuthority;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
@@ -225,6 +226,7 @@ public final class Checkers implements History.Listener {
                 new PromotionsShareNoTimeline(verdicts),
                 new AgentsAreNeverMissing(scene, verdicts),
                 new KillsHaveCauses(scene, verdicts),
+                new PostmastersOutliveOurFaults(scene, verdicts, bounds.rto()),
                 new WritableOnlyUnderAuthority(scene, windows, vouches, revocations, verdicts),
                 new GivingWayIsForGood(scene, verdicts),
                 new MembersPromise(scene, verdicts, bounds.rto()),

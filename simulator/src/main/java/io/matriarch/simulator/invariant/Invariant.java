@@ -35,7 +35,9 @@ public enum Invariant {
             "at most one site is writable, unless one was promoted by force and the other cannot reach it",
             Kind.SAFETY),
     COMMITS_VANISH_ONLY_BY_DECISION(
-            22, "an acknowledged commit vanishes only under a decision or a consent that named it", Kind.SAFETY);
+            22, "an acknowledged commit vanishes only under a decision or a consent that named it", Kind.SAFETY),
+    POSTMASTERS_OUTLIVE_OUR_FAULTS(
+            23, "a short fault of Matriarch's own processes or of etcd ends no postmaster", Kind.SAFETY);
 
     /** Which exit code a violation leads to. */
     public enum Kind {

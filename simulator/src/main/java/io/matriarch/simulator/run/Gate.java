@@ -29,6 +29,8 @@ public final class Gate {
             new Part("sync-cascade", new Seeds(1, 40)),
             new Part("sync-moments", new Seeds(1, 40)),
             new Part("sync-no-orchestrator-cascade", new Seeds(1, 20)),
+            new Part("harm", new Seeds(1, 100)),
+            new Part("quorum-harm", new Seeds(1, 100)),
             new Part("storage", new Seeds(1, 300)),
             new Part("async-storage", new Seeds(1, 100)),
             new Part("operations", new Seeds(1, 210)),

@@ -110,6 +110,8 @@ public final class Story implements History.Listener {
             case Happening.AgentStarted(var who) -> say(at, who, "the agent starts");
             case Happening.AgentEnded(var who, var why) -> say(at, who, "the agent exited: " + why);
             case Happening.DeadmanKilled(var who) -> say(at, who, "the watchdog process is killed");
+            case Happening.DeadlineWaived(var who, var waived) ->
+                say(at, who, waived ? "runs without a write deadline" : "has a write deadline again");
             case Happening.DeadmanReplaced(var who) -> say(at, who, "the watchdog process is restarted");
             case Happening.KeyTaken(var who, var epoch, var _) ->
                 say(at, ETCD, "%s holds the leader key, epoch %s".formatted(who, epoch));

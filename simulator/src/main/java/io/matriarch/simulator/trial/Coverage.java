@@ -51,6 +51,7 @@ public final class Coverage implements History.Listener {
                     Happening.WriteUnknown _,
                     Happening.Routed _,
                     Happening.BecameWritable _,
+                    Happening.DeadlineWaived _,
                     Happening.CeasedToBeWritable _,
                     Happening.ServerEnded _,
                     Happening.StreamingBegan _,

@@ -253,7 +253,7 @@ final class Injection {
         return switch (fault) {
             case Fault.PostmasterKilled _ -> once(postgres::killPostmaster);
             case Fault.KilledUnderLoad(var _, var seconds) -> once(() -> postgres.killUnderLoad(seconds));
-            case Fault.PostmasterHung _ -> toggle("hung " + node.place(), postgres::hang);
+            case Fault.PostmasterHung _ -> toggle("hung " + node.place(), node::hangPostgres);
             case Fault.DiskFull _ ->
                 toggle("disk full " + node.place(), full -> {
                     postgres.fillDisk(full);

@@ -56,6 +56,9 @@ public final class DeadmanLink implements Guardian {
     /** The deadline that the deadman has acknowledged last. */
     private Optional<Long> guardedUntil = Optional.empty();
 
+    /** The order that froze the server, until the thaw is certain. A replacement starts with it, or would never send SIGCONT. */
+    private Optional<Order> froze = Optional.empty();
+
     private boolean closed;
 
     public DeadmanLink(DeadmanProcess process, Waiting waiting) {
@@ -90,6 +93,11 @@ public final class DeadmanLink implements Guardian {
             vigilBegan = number;
         }
         told = new Order(number, vigil);
+        if (!(vigil instanceof Vigil.Guard)) {
+            froze = Optional.empty();
+        } else if (vigil.isOver(waiting.ticker().nanos())) {
+            froze = Optional.of(told);
+        }
         notifyAll();
     }
 
@@ -194,7 +202,7 @@ public final class DeadmanLink implements Guardian {
     private void replace() throws InterruptedException {
         Vigil vigil;
         synchronized (this) {
-            vigil = told.vigil();
+            vigil = froze.orElse(told).vigil();
         }
         patience.lost();
         try {
@@ -224,12 +232,12 @@ public final class DeadmanLink implements Guardian {
         waiting.pause().pause(BETWEEN_STARTS);
     }
 
-    /** The write deadline of the watchdog process that listens there, if it has one. Gives it no order. */
-    public static Optional<Long> deadlineAt(Path socket) {
+    /** The write deadline of the watchdog process that listens there, or {@code whileResting} if it has none. Gives it no order. */
+    public static Optional<Long> deadlineAt(Path socket, long whileResting) {
         var found = call(socket, LONGEST_PATIENCE);
         found.ifPresent(there -> there.wire().close());
-        return found.flatMap(there ->
-                there.greeting().vigil() instanceof Vigil.Guard(var until) ? Optional.of(until) : Optional.empty());
+        return found.map(
+                there -> there.greeting().vigil() instanceof Vigil.Guard guard ? guard.untilNanos() : whileResting);
     }
 
     private Optional<Line> call() {
@@ -295,11 +303,14 @@ public final class DeadmanLink implements Guardian {
 
     private synchronized void heard(Line there, Order order) {
         if (line.filter(there::equals).isPresent()) {
+            // The watchdog acknowledges a thaw before it sends SIGCONT, and the next order afterwards.
+            froze = froze.filter(last -> acknowledged <= last.number());
             acknowledged = Math.max(acknowledged, order.number());
             unansweredSinceNanos = waiting.ticker().nanos();
-            guardedUntil =
-                    order.vigil() instanceof Vigil.Guard(var deadline) ? Optional.of(deadline) : Optional.empty();
-            if (order.vigil() instanceof Vigil.Guard(var until) && isGuarding()) {
+            guardedUntil = order.vigil() instanceof Vigil.Guard(var deadline, var _)
+                    ? Optional.of(deadline)
+                    : Optional.empty();
+            if (order.vigil() instanceof Vigil.Guard(var until, var _) && isGuarding()) {
                 listener.accept(until);
             }
             notifyAll();

@@ -41,6 +41,10 @@ public final class LoginProbe {
 
     private long probedSinceNanos;
     private int failures;
+
+    /** Failures from before a freeze do not count towards a kill. */
+    private volatile boolean wasSuspended;
+
     private Optional<Deadline> killAt = Optional.empty();
     /** The server that was given up since the last login. If its successor accepts none either, a restart is no remedy. */
     private Optional<Long> givenUp = Optional.empty();
@@ -65,6 +69,7 @@ public final class LoginProbe {
     public void suspend() {
         if (server.isPresent()) {
             server = Optional.empty();
+            wasSuspended = true;
             conditions.accept(LOGINS, Optional.empty());
             conditions.accept(USERS, Optional.empty());
         }
@@ -101,7 +106,8 @@ public final class LoginProbe {
         if (server.filter(now -> now.sinceNanos() == probed.sinceNanos()).isEmpty()) {
             return Optional.empty();
         }
-        if (failure.isEmpty() || probedSinceNanos != probed.sinceNanos()) {
+        if (failure.isEmpty() || wasSuspended || probedSinceNanos != probed.sinceNanos()) {
+            wasSuspended = false;
             probedSinceNanos = probed.sinceNanos();
             failures = 0;
             killAt = Optional.empty();

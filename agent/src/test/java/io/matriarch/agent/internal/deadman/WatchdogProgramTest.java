@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class WatchdogProgramTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final long HOUR = Duration.ofHours(1).toNanos();
 
     enum Program {
         NATIVE,
@@ -124,6 +125,71 @@ class WatchdogProgramTest {
             }
             assertThat(vigil()).isEqualTo(guard);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void freezesAtTheDeadlineThawsOnlyForALaterOneAndKillsInTheEnd(Program program) throws IOException {
+        var server = shell(data, "sleep 300 & sleep 300 & wait");
+        Eventually.within(LIMIT, () -> Processes.in(data).size() == 3);
+        start(program);
+        long deadline;
+        try (var wire = connect()) {
+            order(wire, 1, new Vigil.Guard(System.nanoTime(), HOUR));
+            Eventually.within(LIMIT, () -> stopped() == 3);
+            order(wire, 2, new Vigil.Guard(System.nanoTime(), HOUR));
+            order(wire, 3, new Vigil.Guard(System.nanoTime(), HOUR));
+            assertThat(stopped()).isEqualTo(3);
+
+            order(wire, 4, new Vigil.Guard(System.nanoTime() + HOUR, HOUR));
+            Eventually.within(LIMIT, () -> stopped() == 0);
+            assertThat(Processes.in(data)).hasSize(3);
+
+            deadline = System.nanoTime();
+            order(wire, 5, new Vigil.Guard(deadline, Duration.ofSeconds(1).toNanos()));
+        }
+        Eventually.within(LIMIT, () -> !server.isAlive());
+        assertThat(Duration.ofNanos(System.nanoTime() - deadline)).isGreaterThan(Duration.ofSeconds(1));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void killsAFrozenServerThatAnotherProgramContinues(Program program) throws IOException {
+        var server = shell(data, "cp /bin/sh postgres && exec ./postgres -c 'read line'");
+        Eventually.within(
+                LIMIT,
+                () -> Processes.alive(server.pid()).orElseThrow().command().equals("postgres"));
+        start(program);
+        try (var wire = connect()) {
+            order(wire, 1, new Vigil.Guard(System.nanoTime(), HOUR));
+            Eventually.within(LIMIT, () -> stopped() == 1);
+            // Until two scans have found it stopped, the watchdog would only stop it again.
+            var scanned = System.nanoTime() + Duration.ofSeconds(2).toNanos();
+            Eventually.within(LIMIT, () -> System.nanoTime() - scanned > 0);
+            assertThat(server.isAlive()).isTrue();
+
+            AgentProcesses.Agent.signal(server.pid(), "CONT");
+
+            Eventually.within(LIMIT, () -> !server.isAlive());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void continuesNoServerThatItHasNotFrozen(Program program) throws IOException {
+        AgentProcesses.Agent.signal(shell(data, "exec sleep 300").pid(), "STOP");
+        Eventually.within(LIMIT, () -> stopped() == 1);
+        start(program);
+        try (var wire = connect()) {
+            order(wire, 1, new Vigil.Guard(System.nanoTime() + HOUR, HOUR));
+            order(wire, 2, new Vigil.Rest());
+        }
+        Eventually.within(LIMIT, () -> !Files.exists(watchdog.socket()));
+        assertThat(stopped()).isEqualTo(1);
+    }
+
+    private long stopped() {
+        return Processes.in(data).stream().filter(Processes.Stat::isStopped).count();
     }
 
     @Test

@@ -43,6 +43,7 @@ public final class MembershipProgress {
         var fromArchive = StandbyCondition.isInArchiveRecovery(state, seen, instance);
         if (fromArchive || Streaming.isConfirmed(state, seen, instance.id())) {
             return instance.membership() == Membership.JOINED
+                            || (instance.membership() == Membership.EXPECTED && !admitsCandidates(state, seen))
                     ? Optional.empty()
                     : Optional.of(new InstanceJoined(
                             instance.id(),
@@ -63,6 +64,14 @@ public final class MembershipProgress {
                         instance.hostOrNone().phase().keepsStopped() ? "its host is drained" : describe(node),
                         now))
                 : Optional.empty();
+    }
+
+    /** The lease does not fence a primary that still counts on being the only member (ADR 61, W3). */
+    private static boolean admitsCandidates(ClusterState state, Observations seen) {
+        return state.leader()
+                .flatMap(leader -> seen.node(leader.instance()).word())
+                .filter(report -> report.onlyMember().isEmpty())
+                .isPresent();
     }
 
     /** An agent that remembers its leader also reports its rebuilds. */

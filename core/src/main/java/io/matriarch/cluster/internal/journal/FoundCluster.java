@@ -296,7 +296,8 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
                 .filter(report -> report.postgres().role().equals(Optional.of(ServerRole.STANDBY)))
                 .filter(report -> report.postgres().timeline().equals(Optional.of(timeline)))
                 .map(AgentReport::instance)
-                .filter(id -> !id.equals(leader))
+                .filter(id -> !id.equals(leader)
+                        && report(leader).flatMap(AgentReport::onlyMember).isEmpty())
                 .toList();
     }
 

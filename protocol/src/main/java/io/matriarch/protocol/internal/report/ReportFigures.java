@@ -40,7 +40,8 @@ record ReportFigures(LongUnaryOperator replace) {
                 report.newerConfiguration(),
                 report.storage(),
                 report.site().map(this::site),
-                report.clients());
+                report.clients(),
+                report.onlyMember());
     }
 
     private PostgresReport server(PostgresReport server) {

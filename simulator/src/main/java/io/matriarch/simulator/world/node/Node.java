@@ -260,6 +260,14 @@ public final class Node {
         host.pledges().restore(Pledge.NONE);
     }
 
+    /** Another program sends SIGSTOP or SIGCONT to every process of PostgreSQL. */
+    public void hangPostgres(boolean on) {
+        host.postgres().hang(on);
+        if (!on) {
+            host.deadman().serverContinued();
+        }
+    }
+
     public void killDeadman() {
         host.deadman().kill();
     }

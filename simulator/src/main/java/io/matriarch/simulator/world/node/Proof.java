@@ -53,7 +53,7 @@ final class Proof {
     Proof(Vigil found, boolean held, boolean followed, long now) {
         var usual = followed && !held ? STANDBY_GRACE : GRACE;
         graceUntil = switch (found) {
-            case Vigil.Guard(var until) -> Math.min(until, now + GRACE);
+            case Vigil.Guard(var until, var _) -> Math.min(until, now + GRACE);
             case Vigil.Rest _ -> now + usual;
             case Vigil.Unwatched _ -> now + (held ? UNWATCHED_GRACE : usual);
         };
@@ -105,6 +105,8 @@ final class Proof {
             case LeaseAnswer.Renewed(Renewal.Lost _) -> lose(now);
             // What was proven before lasts, as when etcd does not answer.
             case LeaseAnswer.Renewed(Renewal.Forgotten _) -> {}
+            case LeaseAnswer.Acquired(Acquisition.StaleEpoch(var recorded))
+            when recorded.isBefore(vouch.epoch()) -> lose(now);
             // Another leads, or nobody is to: whatever others have said for it is over, too.
             case LeaseAnswer.Acquired(Acquisition.HeldBy _),
                     LeaseAnswer.Acquired(Acquisition.StaleEpoch _),

@@ -9,7 +9,6 @@ import io.matriarch.agent.Pledge;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.Step;
 import io.matriarch.agent.WorkResult;
-import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.decider.OwnView;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
@@ -149,6 +148,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     private void begin(Pledge pledge) {
         host.postgres().onExit(() -> put(new Input.PostmasterExited()));
         var found = host.deadman().attend(this);
+        fence.begin();
         var now = host.clock().nanos();
         proof = Optional.of(new Proof(
                 found,
@@ -389,9 +389,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
         try {
             step = AgentDecider.step(before, input, now);
         } catch (RuntimeException bug) {
-            if (before.deadlineNanos().isPresent()) {
-                host.postgres().kill(VirtualPostgres.AGENT, _ -> {});
-            }
+
             kill("broken: " + bug);
             return;
         }
@@ -435,11 +433,11 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
                         .kill(
                                 VirtualPostgres.AGENT,
                                 outcome -> put(new Input.Ended(id, new WorkResult.Plain(outcome))));
-            case Action.MoveDeadline(var until) -> {
-                deadline = until;
-                until.ifPresent(this::judge);
-                fence.moveDeadline(until);
-                host.deadman().tell(until.<Vigil>map(Vigil.Guard::new).orElse(new Vigil.Rest()));
+            case Action.MoveDeadline move -> {
+                deadline = move.untilNanos();
+                deadline.ifPresent(this::judge);
+                fence.moveDeadline(deadline);
+                host.deadman().tell(move.vigil());
             }
             case Action.Serve(var id, var work) -> serve(id, work, now);
             case Action.Observe(var id) -> look(id, sinceNanos);

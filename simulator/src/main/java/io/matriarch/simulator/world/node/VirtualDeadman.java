@@ -1,6 +1,7 @@
 package io.matriarch.simulator.world.node;
 
 import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.deadman.internal.WatchdogRule;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
@@ -20,7 +21,6 @@ final class VirtualDeadman {
         void acknowledged(long deadlineNanos);
     }
 
-    private static final long AGENT_GOES_FIRST = Duration.ofMillis(50).toNanos();
     private static final long SHORTEST_WAIT = Duration.ofMillis(1).toNanos();
     private static final long BETWEEN_LOOKS = Duration.ofMillis(200).toNanos();
 
@@ -46,6 +46,8 @@ final class VirtualDeadman {
 
     private boolean killing;
     private boolean missed;
+    private boolean waived;
+    private boolean mayBeFrozen;
 
     VirtualDeadman(InstanceId instance, NodeClock clock, VirtualPostgres postgres, History history) {
         this.instance = instance;
@@ -77,6 +79,10 @@ final class VirtualDeadman {
 
     /** Its agent says what to do from now on. */
     void tell(Vigil what) {
+        if (what instanceof Vigil.Rest && (postgres.isWritable() || postgres.isFrozen())) {
+            waived = true;
+            history.note(new Happening.DeadlineWaived(instance, true));
+        }
         told = what;
         if (isThere()) {
             hear();
@@ -85,10 +91,15 @@ final class VirtualDeadman {
 
     private void hear() {
         vigil = told;
-        if (!killing) {
-            await();
+        if (waived && isGuarding()) {
+            waived = false;
+            history.note(new Happening.DeadlineWaived(instance, false));
         }
-        if (vigil instanceof Vigil.Guard(var until)) {
+        killing &= isGuarding();
+        if (!killing) {
+            look();
+        }
+        if (vigil instanceof Vigil.Guard(var until, var _)) {
             clock.after(ANSWER, () -> agent.filter(_ -> isThere()).ifPresent(there -> there.acknowledged(until)));
         }
     }
@@ -115,6 +126,7 @@ final class VirtualDeadman {
     void end() {
         vigil = UNWATCHED;
         killing = false;
+        mayBeFrozen = false;
         timer.unset();
         birth.unset();
     }
@@ -126,7 +138,7 @@ final class VirtualDeadman {
             history.note(new Happening.DeadmanReplaced(instance));
         }
         vigil = told;
-        await();
+        look();
         agent.ifPresentOrElse(there -> there.execute(this::hearIfThere), this::hungUp);
     }
 
@@ -136,26 +148,51 @@ final class VirtualDeadman {
         }
     }
 
-    private void await() {
-        if (vigil instanceof Vigil.Guard(var until)) {
-            // Also where a mutant lets no deadline pass the next look is later than this one.
-            timer.set(Math.max(until + AGENT_GOES_FIRST, clock.nanos() + SHORTEST_WAIT));
+    /** Another program sends SIGCONT to the server. The real watchdog takes up to 50 ms to see that. */
+    void serverContinued() {
+        if (!postgres.isFrozen() || killing) {
+            return;
+        }
+        if (WatchdogRule.at(clock.nanos(), vigil, true) == WatchdogRule.KILL) {
+            killServer();
         } else {
-            timer.unset();
+            postgres.freeze(false);
         }
     }
 
     private void look() {
-        if (!vigil.isOver(clock.nanos() - AGENT_GOES_FIRST)) {
-            await();
-        } else if (postgres.isRunning()) {
-            killing = true;
-            postgres.kill(VirtualPostgres.DEADMAN, _ -> killed());
-        } else if (agent.isPresent()) {
-            timer.set(clock.nanos() + BETWEEN_LOOKS);
+        var now = clock.nanos();
+        var rule = WatchdogRule.at(now, vigil, false);
+        if (rule == WatchdogRule.LET_RUN) {
+            letRun();
+        } else if (!postgres.isRunning()) {
+            agent.ifPresentOrElse(_ -> timer.set(now + BETWEEN_LOOKS), this::end);
+        } else if (rule == WatchdogRule.FREEZE) {
+            mayBeFrozen = true;
+            postgres.freeze(true);
+            timer.set(now + WatchdogRule.AGENT_GOES_FIRST_NANOS);
         } else {
-            end();
+            killServer();
         }
+    }
+
+    private void letRun() {
+        if (vigil instanceof Vigil.Guard guard) {
+            // Also where a mutant lets no deadline pass the next look is later than this one.
+            timer.set(Math.max(guard.untilNanos(), clock.nanos() + SHORTEST_WAIT));
+        } else {
+            timer.unset();
+        }
+        if (mayBeFrozen) {
+            mayBeFrozen = false;
+            postgres.freeze(false);
+        }
+    }
+
+    private void killServer() {
+        killing = true;
+        timer.unset();
+        postgres.kill(VirtualPostgres.DEADMAN, _ -> killed());
     }
 
     private void killed() {

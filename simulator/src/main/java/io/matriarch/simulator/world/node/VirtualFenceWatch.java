@@ -5,19 +5,23 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The thread in an agent's process that kills PostgreSQL when the agent's loop does not: as the production's {@code FenceWatch},
+ * The thread in an agent's process that kills PostgreSQL when the watchdog process has not frozen it: as the production's {@code FenceWatch},
  * which dies and freezes with the process, too.
  */
 final class VirtualFenceWatch {
 
-    private static final long LOOP_GOES_FIRST = Duration.ofMillis(100).toNanos();
+    private static final long WATCHDOG_GOES_FIRST = Duration.ofMillis(100).toNanos();
     private static final long BETWEEN_KILLS = Duration.ofMillis(200).toNanos();
+
+    private static final long WATCHDOG_STARTS = Duration.ofSeconds(1).toNanos();
 
     private final VirtualAgent agent;
     private final Host host;
     private final NodeClock.Timer timer;
     private Optional<Long> deadlineNanos = Optional.empty();
     private boolean killing;
+    private boolean ranBefore;
+    private long killsFromNanos;
 
     VirtualFenceWatch(VirtualAgent agent, Host host) {
         this.agent = agent;
@@ -28,9 +32,14 @@ final class VirtualFenceWatch {
     /** Until when the server may accept writes; empty when it cannot. */
     void moveDeadline(Optional<Long> untilNanos) {
         deadlineNanos = untilNanos;
-        if (!killing) {
+        ranBefore &= untilNanos.filter(until -> until <= host.clock().nanos()).isPresent();
+        if (!killing && !ranBefore) {
             await();
         }
+    }
+
+    void begin() {
+        killsFromNanos = host.clock().nanos() + WATCHDOG_STARTS;
     }
 
     void end() {
@@ -39,7 +48,7 @@ final class VirtualFenceWatch {
 
     private void await() {
         if (deadlineNanos.isPresent()) {
-            timer.set(deadlineNanos.get() + LOOP_GOES_FIRST);
+            timer.set(deadlineNanos.get() + WATCHDOG_GOES_FIRST);
         } else {
             timer.unset();
         }
@@ -49,8 +58,14 @@ final class VirtualFenceWatch {
         if (killing || deadlineNanos.isEmpty()) {
             return;
         }
-        if (host.clock().nanos() < deadlineNanos.get() + LOOP_GOES_FIRST) {
+        if (host.clock().nanos() < deadlineNanos.get() + WATCHDOG_GOES_FIRST) {
             await();
+            return;
+        }
+        var runs = host.postgres().isRunning() && !host.postgres().isFrozen();
+        if (!runs || !ranBefore || host.clock().nanos() < killsFromNanos) {
+            ranBefore = runs;
+            timer.set(host.clock().nanos() + BETWEEN_KILLS);
             return;
         }
         killing = true;

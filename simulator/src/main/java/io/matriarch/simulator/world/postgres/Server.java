@@ -53,6 +53,7 @@ final class Server {
     private Phase phase = Phase.DOWN;
     private boolean primary;
     private boolean hung;
+    private boolean frozen;
     private boolean exhausted;
     private boolean promotionAsked;
     private boolean promoting;
@@ -92,16 +93,16 @@ final class Server {
     }
 
     boolean isWritable() {
-        return phase == Phase.RUNNING && primary;
+        return phase == Phase.RUNNING && primary && !frozen;
     }
 
     boolean isHung() {
-        return hung;
+        return hung || frozen;
     }
 
     /** Whether its processes get to run. */
     boolean acts() {
-        return machine.isUp() && !machine.isStalled() && !hung;
+        return machine.isUp() && !machine.isStalled() && !isHung();
     }
 
     boolean isExhausted() {
@@ -155,7 +156,7 @@ final class Server {
 
     /** Lets one of its processes do something as soon as they get to run. */
     void whenActing(Runnable what) {
-        if (hung || machine.isStalled()) {
+        if (isHung() || machine.isStalled()) {
             heldBack.add(what);
         } else {
             what.run();
@@ -249,11 +250,15 @@ final class Server {
     }
 
     private void becomeWritable() {
+        noteWritable();
+        after(SNAPSHOT_NANOS, this::logSnapshot);
+    }
+
+    private void noteWritable() {
         var branch = data().branch.origin();
         var parent = branch.parent == null ? branch : branch.parent;
         machine.history.note(
                 new Happening.BecameWritable(machine.self, branch.timeline, parent.timeline, new Lsn(branch.forkedAt)));
-        after(SNAPSHOT_NANOS, this::logSnapshot);
     }
 
     private void logSnapshot() {
@@ -344,7 +349,7 @@ final class Server {
 
     /** A write has come; it waits as long as the processes do not get to run. */
     void take(int bytes, boolean counted, Consumer<WriteAnswer> answer) {
-        if (hung || machine.isStalled()) {
+        if (isHung() || machine.isStalled()) {
             commits.waits(bytes, counted, answer);
             return;
         }
@@ -473,6 +478,7 @@ final class Server {
         promoting = false;
         clientsAreAway = false;
         hung = false;
+        frozen = false;
         incarnation++;
         heldBack.clear();
         machine.history.note(new Happening.ServerEnded(machine.self, why));
@@ -547,12 +553,31 @@ final class Server {
         }
     }
 
+    /** The watchdog's SIGSTOP or SIGCONT. Unlike a hang, a freeze ends only by a decision, so the server is not writable meanwhile. */
+    void freeze(boolean on) {
+        if (on == frozen || phase == Phase.DOWN) {
+            return;
+        }
+        foresight.spoil();
+        ceaseToBeWritable("frozen by the watchdog process");
+        frozen = on;
+        if (isWritable()) {
+            noteWritable();
+        }
+        flowChanged();
+        goOn();
+    }
+
+    boolean isFrozen() {
+        return frozen;
+    }
+
     /** What was held back happens now, in its order, as long as the processes live. */
     void goOn() {
-        while (!hung && !machine.isStalled() && !heldBack.isEmpty()) {
+        while (!isHung() && !machine.isStalled() && !heldBack.isEmpty()) {
             heldBack.poll().run();
         }
-        if (!hung && !machine.isStalled()) {
+        if (!isHung() && !machine.isStalled()) {
             commits.takeWaiting();
         }
     }

@@ -432,6 +432,15 @@ public final class VirtualPostgres {
         server.hang(on);
     }
 
+    /** The same from the watchdog process. */
+    public void freeze(boolean on) {
+        server.freeze(on);
+    }
+
+    public boolean isFrozen() {
+        return server.isFrozen();
+    }
+
     public void fillDisk(boolean on) {
         server.foresight.spoil();
         machine.fillDisk(on);

@@ -85,6 +85,20 @@ public final class WritableOnlyUnderAuthority implements Checker {
                     instance,
                     scene.holder(),
                     "has a write deadline %d ms later than its agent was granted".formatted(by.toMillis()));
+        } else if (happening instanceof Happening.DeadlineWaived(var instance, var waived)) {
+            if (waived && scene.isHolder(instance) && !vouches.waivers().needsNoDeadline(instance)) {
+                judge(atNanos, instance, scene.holder(), "runs without a write deadline, although it needs one");
+            }
+        } else if (happening instanceof Happening.StandbysRecorded(var record, var _)) {
+            scene.holder()
+                    .filter(holder -> record.current().isEmpty()
+                            && vouches.waivers().isWaived(holder)
+                            && !vouches.waivers().hasNoCandidate(holder))
+                    .ifPresent(holder -> violated(
+                            atNanos,
+                            holder,
+                            scene.holder(),
+                            "records the empty set before its watchdog process is armed"));
         } else if (happening instanceof KeyGone gone) {
             if (!gone.isByHand()) {
                 onOver(

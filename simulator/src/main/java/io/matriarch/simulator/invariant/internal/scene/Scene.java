@@ -316,6 +316,10 @@ public final class Scene {
         return last == null || last.getValue() ? 0 : last.getKey();
     }
 
+    public long builtNanos() {
+        return builtNanos;
+    }
+
     public boolean isBuilt() {
         return builtNanos != NEVER;
     }

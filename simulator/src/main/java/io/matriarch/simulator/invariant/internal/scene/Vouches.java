@@ -24,14 +24,21 @@ public final class Vouches {
     private final Map<InstanceId, Vouch> ended = new HashMap<>();
     private final Map<InstanceId, Long> withdrawnNanos = new HashMap<>();
     private final Promises promises;
+    private final Waivers waivers;
 
     public Vouches(Scene scene, Duration ttl) {
         this.scene = scene;
         this.ttlNanos = ttl.toNanos();
         this.promises = new Promises(scene);
+        this.waivers = new Waivers(scene);
+    }
+
+    public Waivers waivers() {
+        return waivers;
     }
 
     public void on(long atNanos, Happening happening) {
+        waivers.on(happening);
         if (happening instanceof CanaryAcknowledged(var instance, var epoch, var sentNanos)) {
             vouched(instance, epoch, sentNanos);
         } else if (happening instanceof AppealTold(var by, var appeal)) {
@@ -53,8 +60,11 @@ public final class Vouches {
         }
     }
 
-    /** Whether authority by its last canary, counted from when that was sent, has not run out, and no later epoch was taken. */
+    /** Whether authority by its last canary, counted from when that was sent, has not run out, and no later epoch was taken; or it rightly has no deadline. */
     public boolean standFor(InstanceId instance, long atNanos) {
+        if (waivers.isWaived(instance) && waivers.needsNoDeadline(instance)) {
+            return true;
+        }
         var vouch = last.get(instance);
         return vouch != null
                 && atNanos - vouch.sentNanos() <= ttlNanos

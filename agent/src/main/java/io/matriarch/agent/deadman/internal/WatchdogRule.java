@@ -1,0 +1,25 @@
+package io.matriarch.agent.deadman.internal;
+
+import io.matriarch.agent.deadman.Vigil;
+
+/** What the watchdog process does to the server (ADR 61). {@code watchdog.c} follows the same rule. */
+public enum WatchdogRule {
+    LET_RUN,
+    FREEZE,
+    KILL;
+
+    /** The agent kills first, because it knows the reason. */
+    public static final long AGENT_GOES_FIRST_NANOS = 50_000_000;
+
+    /** @param continued whether the server was frozen, and another program has sent it SIGCONT */
+    public static WatchdogRule at(long nowNanos, Vigil vigil, boolean continued) {
+        if (!(vigil instanceof Vigil.Guard guard) || !vigil.isOver(nowNanos)) {
+            return LET_RUN;
+        }
+        return continued || isTimeToKill(guard, nowNanos) ? KILL : FREEZE;
+    }
+
+    private static boolean isTimeToKill(Vigil.Guard guard, long nowNanos) {
+        return nowNanos - guard.untilNanos() - guard.freezeNanos() >= AGENT_GOES_FIRST_NANOS;
+    }
+}

@@ -1,0 +1,71 @@
+package io.matriarch.failover;
+
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.HostProbe;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.Suspicion;
+import io.matriarch.protocol.internal.report.FrozenPrimary;
+import java.time.Duration;
+import java.time.Instant;
+
+/** How long a primary is waited for when only its agent or etcd has failed, so that it is frozen or runs on (ADR 61). */
+record SilentAgent(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+
+    /** What is left of {@code pg_rto} after a promotion. */
+    Duration timeout() {
+        return state.settings().rto().minus(timings.promotion());
+    }
+
+    boolean reportsFreeze() {
+        return primary()
+                .word()
+                .filter(report -> FrozenPrimary.isShownBy(report.postgres()))
+                .isPresent();
+    }
+
+    /** A frozen postmaster's kernel accepts handshakes until its queue is full, and refuses none. */
+    boolean mayBeFrozen(LeaderCondition.Unreachable gone) {
+        var standbys = new SynchronousStandbys(state, leader, seen, timings, now);
+        return leader.epoch().equals(state.epoch())
+                && !standbys.isProbedAs(HostProbe.Result.REFUSED)
+                && (gone.hostAnswers() || standbys.isProbedAs(HostProbe.Result.ACCEPTED));
+    }
+
+    /** Clients wait during a freeze, so the time that an earlier decider has waited counts too. */
+    boolean isFrozenTooLong() {
+        return hasLasted(state.suspicion().map(Suspicion::lastWellAt).orElse(now), timeout()) || isLeaseLongExpired();
+    }
+
+    String reasonToWait() {
+        return "the primary is frozen at its write deadline and its host is reachable: it has %d s to get the leader key back"
+                .formatted(timeout().toSeconds());
+    }
+
+    /** Whether this decider has itself heard other agents for the whole timeout, and neither it nor etcd has heard the primary's. */
+    boolean isAbsentTooLong() {
+        return hasHeardOthersFor(timeout())
+                && hasLasted(seen.startedAt(), timeout())
+                && hasLasted(primary().lastWellAt().orElse(seen.startedAt()), timeout())
+                && isLeaseLongExpired();
+    }
+
+    /** When all agents return, the primary's need not be the first. */
+    boolean hasHeardOthersFor(Duration time) {
+        return seen.attachedSince().filter(since -> hasLasted(since, time)).isPresent();
+    }
+
+    /** The last renewal was one TTL before the key expired. */
+    private boolean isLeaseLongExpired() {
+        return seen.key() instanceof LeaderKey.Absent
+                && hasLasted(seen.keySince().minus(timings.lease().ttl()), timeout());
+    }
+
+    private boolean hasLasted(Instant since, Duration time) {
+        return !now.isBefore(since.plus(time));
+    }
+
+    private NodeView primary() {
+        return seen.node(leader.instance());
+    }
+}

@@ -1,0 +1,81 @@
+package io.matriarch.simulator.invariant.internal.lease;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.fault.FaultArea;
+import io.matriarch.simulator.fault.Target;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Trouble;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Faults of agents, orchestrators and etcd end no postmaster if they are over within half of {@code pg_rto}. In quorum mode they may last for
+ * any time while no agent runs at all. The bound is stated for the default {@code pg_rto} and longer ones.
+ */
+public record PostmastersOutliveOurFaults(Scene scene, Verdicts verdicts, Duration rto) implements Checker {
+
+    private static final Duration DEFAULT_RTO = Duration.ofSeconds(30);
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof Happening.ServerEnded(var instance, var why) && isPromised(atNanos)) {
+            verdicts.violated(
+                    Invariant.POSTMASTERS_OUTLIVE_OUR_FAULTS,
+                    atNanos,
+                    "PostgreSQL of %s has ended (%s), although only Matriarch or etcd had failed"
+                            .formatted(instance, why));
+        }
+    }
+
+    private boolean isPromised(long atNanos) {
+        var faults = scene.troubles().all().stream()
+                .filter(trouble -> !(trouble.fault() instanceof Fault.Pause))
+                .toList();
+        if (faults.isEmpty()
+                || rto.compareTo(DEFAULT_RTO) < 0
+                || faults.getFirst().beganNanos() < scene.builtNanos()
+                || !faults.stream().allMatch(trouble -> isOurs(trouble.fault(), faults.size() == 1))) {
+            return false;
+        }
+        // Agents do without an orchestrator for any time.
+        var timed = faults.stream()
+                .filter(trouble -> trouble.fault().kind().area() != FaultArea.ORCHESTRATOR)
+                .toList();
+        return timed.stream()
+                        .allMatch(trouble -> Math.min(atNanos, trouble.endedNanos())
+                                        - timed.getFirst().beganNanos()
+                                <= rto.toNanos() / 2)
+                || isQuorumWithoutAgents(timed);
+    }
+
+    private boolean isQuorumWithoutAgents(List<Trouble> faults) {
+        return scene.journal().filter(ClusterState::isQuorum).isPresent()
+                && faults.stream()
+                        .allMatch(trouble ->
+                                !(trouble.fault() instanceof Fault.OnNodes fault) || fault.target() == Target.ALL)
+                && faults.stream()
+                        .anyMatch(trouble -> trouble.fault() instanceof Fault.AgentBroken
+                                || trouble.fault() instanceof Fault.AgentFrozen)
+                && faults.stream()
+                        .allMatch(trouble ->
+                                trouble.beganNanos() == faults.getFirst().beganNanos());
+    }
+
+    /** Without a watchdog process nothing can freeze the server, so its loss counts only as a single fault. */
+    private static boolean isOurs(Fault fault, boolean isOnlyFault) {
+        return fault instanceof Fault.AgentKilled
+                || fault instanceof Fault.AgentFrozen
+                || fault instanceof Fault.AgentBroken
+                || fault instanceof Fault.CutFromEtcd
+                || fault instanceof Fault.EtcdFrozen
+                || fault instanceof Fault.EtcdQuorumLost
+                || fault instanceof Fault.EtcdLeaderChanged
+                || fault.kind().area() == FaultArea.ORCHESTRATOR
+                || (fault instanceof Fault.DeadmanKilled && isOnlyFault);
+    }
+}

@@ -1,0 +1,52 @@
+package io.matriarch.simulator.invariant.internal.scene;
+
+import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.history.Happening;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Which primaries run without a write deadline, and whether etcd's record and the journal justify that. */
+public final class Waivers {
+
+    private final Scene scene;
+    private final Set<InstanceId> waived = new TreeSet<>();
+    private @Nullable StandbyRecord record;
+    private String lastHolder = "";
+
+    Waivers(Scene scene) {
+        this.scene = scene;
+    }
+
+    void on(Happening happening) {
+        switch (happening) {
+            case Happening.DeadlineWaived(var instance, var on) when on -> waived.add(instance);
+            case Happening.DeadlineWaived(var instance, var _) -> waived.remove(instance);
+            case Happening.ServerEnded(var instance, var _) -> waived.remove(instance);
+            case Happening.StandbysRecorded(var next, var _) -> record = next;
+            case Happening.KeyTaken taken -> lastHolder = taken.holder();
+            default -> {}
+        }
+    }
+
+    public boolean isWaived(InstanceId instance) {
+        return waived.contains(instance);
+    }
+
+    /** Whether it is the last primary, and no other can be promoted while it still commits. */
+    public boolean needsNoDeadline(InstanceId instance) {
+        var waitsForStandbys = record != null
+                && record.epoch().equals(scene.keyEpoch())
+                && !record.inForce().contains(StandbySet.NONE);
+        return lastHolder.equals(instance.value()) && (waitsForStandbys || hasNoCandidate(instance));
+    }
+
+    public boolean hasNoCandidate(InstanceId primary) {
+        return scene.journal().stream()
+                .flatMap(state -> state.instances().values().stream())
+                .allMatch(member -> member.id().equals(primary) || member.membership() == Membership.EXPECTED);
+    }
+}
