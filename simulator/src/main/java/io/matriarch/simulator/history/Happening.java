@@ -68,7 +68,9 @@ public sealed interface Happening {
     record BecameWritable(InstanceId instance, Timeline timeline, Timeline parent, Lsn forkedAt) implements Happening {}
 
     /** It would no more. */
-    record CeasedToBeWritable(InstanceId instance, String why) implements Happening {}
+    record CeasedToBeWritable(InstanceId instance, String why) implements Happening {
+public static final String FROZEN = "frozen by the watchdog process";
+}
 
     /** Processes ended, of themselves or not. */
     record ServerEnded(InstanceId instance, String why) implements Happening {}

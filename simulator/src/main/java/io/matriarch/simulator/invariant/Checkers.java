@@ -1,5 +1,6 @@
 package io.matriarch.simulator.invariant;
 
+import io.matriarch.simulator.invariant.internal.lease.FreezesEnd;
 import io.matriarch.simulator.history.Bounds;
 import io.matriarch.simulator.history.DecisionOrder;
 import io.matriarch.simulator.history.Happening;
@@ -225,7 +226,7 @@ public final class Checkers implements History.Listener {
                 new CopiesAreTheLastResort(scene, verdicts),
                 new PromotionsShareNoTimeline(verdicts),
                 new AgentsAreNeverMissing(scene, verdicts),
-                new KillsHaveCauses(scene, verdicts),
+                new KillsHaveCauses(scene, verdicts), new FreezesEnd(scene, verdicts, bounds.rto()),
                 new PostmastersOutliveOurFaults(scene, verdicts, bounds.rto()),
                 new WritableOnlyUnderAuthority(scene, windows, vouches, revocations, verdicts),
                 new GivingWayIsForGood(scene, verdicts),

@@ -32,7 +32,7 @@ final class FencingMutants {
         return List.of(
                 mutant(
                         "no-fence",
-                        "PostgreSQL is not killed when its write deadline passes",
+                        "PostgreSQL is not frozen when its write deadline passes",
                         strike(1, 10, 30, new Fault.CutFromEtcd(Target.LEADER)).whileOneIsNotHeard(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         alwaysReturn("agent.Holding#deadlineNanos", new Constant.Whole(NEVER_NANOS))),
@@ -44,7 +44,7 @@ final class FencingMutants {
                         callYields("agent.ServerNews#observedUp", "protocol.agent.PostgresReport#isWritable", FALSE)),
                 mutant(
                         "no-deadman",
-                        "the watchdog process does not kill PostgreSQL when the agent is frozen",
+                        "the watchdog process does not stop PostgreSQL when the agent is frozen",
                         aFrozenAgentOutOfReach(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         alwaysReturn("agent.deadman.Vigil#isOver", FALSE)),
@@ -95,7 +95,7 @@ final class FencingMutants {
                         "a restarted agent that cannot learn the remaining lease time grants a primary the full grace period",
                         kept("agent-and-deadman-killed"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        callYields("agent.Holding#grace", "java.util.Optional#isPresent", FALSE)),
+                        callYields("agent.Holding#grace", "java.util.Optional#isPresent", FALSE), callYields("agent.WriteDeadline#found", "java.util.Optional#isEmpty", FALSE)),
                 mutant(
                         "lease-not-remembered",
                         "a restarted agent forgets its lease and never releases the leader key",

@@ -10,7 +10,7 @@ final class KnownMutants {
 
     static List<Mutant> all() {
         return Stream.of(
-                        FencingMutants.all(),
+                        FencingMutants.all(), WatchdogMutants.all(),
                         ElectionMutants.all(),
                         ProtocolMutants.all(),
                         TellingMutants.all(),

@@ -82,4 +82,10 @@ public final class LeaseHooks {
     public static long forGood(long nanos) {
         return nanos + FOR_GOOD_NANOS;
     }
+
+/** What has happened is not noticed. */
+public static boolean unnoticed(boolean happened) { return false; }
+
+/** The watchdog process is taken to rest, whatever it says. */
+public static Vigil resting(Vigil found) { return new Vigil.Rest(); }
 }

@@ -559,7 +559,7 @@ final class Server {
             return;
         }
         foresight.spoil();
-        ceaseToBeWritable("frozen by the watchdog process");
+        ceaseToBeWritable(Happening.CeasedToBeWritable.FROZEN);
         frozen = on;
         if (isWritable()) {
             noteWritable();

@@ -1,0 +1,82 @@
+package io.matriarch.failover;
+
+import static io.matriarch.testing.Scene.aCluster;
+import static io.matriarch.testing.Scene.aQuorumCluster;
+import static io.matriarch.testing.Scene.instance;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.agent.HostProbe.Result;
+import io.matriarch.protocol.internal.report.FrozenPrimary;
+import io.matriarch.testing.Scene;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class SilentAgentTest {
+
+    private static final String END = "0/3000000";
+
+    private static Scene expired(Scene scene) {
+        return scene.after(ofSeconds(10)).leaseRunsOut();
+    }
+
+    private static String probed(Scene scene, int seconds, Result result) {
+        return outcome(scene.after(ofSeconds(seconds)).silentStandbyAt(2, END, result).silentStandbyAt(3, END, result));
+    }
+
+    private static String streaming(Scene scene, int seconds) {
+        return outcome(scene.after(ofSeconds(seconds)).standbyAt(2, END).standbyAt(3, END));
+    }
+
+    private static String outcome(Scene scene) {
+        return scene.assessed() instanceof Assessment.Wait wait ? wait.code() : scene.assessed().getClass().getSimpleName();
+    }
+
+    @Test
+    void aHostThatAnswersOnlyTheStandbysIsWaitedFor() {
+        var scene = expired(aCluster().hostVanishes(1));
+        assertThat(probed(scene, 9, Result.ACCEPTED)).isEqualTo("primary-frozen");
+        assertThat(probed(scene, 1, Result.ACCEPTED)).isEqualTo("Promote");
+    }
+
+    @Test
+    void aLostHostAndADeadPostmasterAreNot() {
+        assertThat(probed(expired(aCluster().hostVanishes(1)), 1, Result.NO_ANSWER)).isEqualTo("Promote");
+        assertThat(probed(expired(aCluster().agentVanishes(1)), 1, Result.REFUSED)).isEqualTo("fencing");
+    }
+
+    @Test
+    void nothingIsFencedWithoutACandidate() {
+        var scene = expired(aCluster().agentVanishes(1).agentVanishes(2).agentVanishes(3));
+        assertThat(outcome(scene.after(ofSeconds(60)))).isEqualTo("Refuse");
+    }
+
+    @Test
+    void aReportedFreezeIsNoHang() {
+        var scene = expired(aCluster()).after(ofSeconds(5));
+        scene.report(1, FrozenPrimary.report(scene.seen().node(instance(1)).postgres().orElseThrow()), Optional.empty());
+        assertThat(probed(scene, 4, Result.ACCEPTED)).isEqualTo("primary-frozen");
+        assertThat(probed(scene, 1, Result.ACCEPTED)).isEqualTo("Promote");
+    }
+
+    @Test
+    void aQuorumPrimaryWithoutAnAgentIsReplacedAfterPgRtoLessAPromotion() {
+        var scene = expired(aQuorumCluster().agentVanishes(1));
+        assertThat(streaming(scene, 9)).isEqualTo("standby-still-receives");
+        assertThat(streaming(scene, 1)).isEqualTo("Revoke");
+    }
+
+    @Test
+    void anAgentThatRenewsItsLeaseIsNotAbsent() {
+        assertThat(streaming(aQuorumCluster().agentVanishes(1), 300)).isEqualTo("standby-still-receives");
+    }
+
+    @Test
+    void theTimeWithoutAnyAgentDoesNotCount() {
+        var scene = expired(aQuorumCluster().agentVanishes(1).agentVanishes(2).agentVanishes(3));
+        scene.after(ofSeconds(300)).attached(2).attached(3);
+        assertThat(probed(scene, 5, Result.ACCEPTED)).isEqualTo("leader-slow");
+        assertThat(streaming(scene, 14)).isEqualTo("standby-still-receives");
+        assertThat(streaming(scene, 1)).isEqualTo("Revoke");
+    }
+}
