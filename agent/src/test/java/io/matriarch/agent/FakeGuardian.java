@@ -26,5 +26,10 @@ final class FakeGuardian implements Guardian {
     }
 
     @Override
+    public boolean isGuarding() {
+        return there && told instanceof Vigil.Guard;
+    }
+
+    @Override
     public void close() {}
 }

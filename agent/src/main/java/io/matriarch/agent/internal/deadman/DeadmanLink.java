@@ -105,7 +105,8 @@ public final class DeadmanLink implements Guardian {
         return closed;
     }
 
-    private boolean isGuarding() {
+    @Override
+    public synchronized boolean isGuarding() {
         return line.isPresent() && told.vigil() instanceof Vigil.Guard && acknowledged >= vigilBegan;
     }
 

@@ -17,6 +17,9 @@ public interface Guardian extends AutoCloseable {
     /** What it has to do from now on. Returns at once. */
     void tell(Vigil vigil);
 
+    /** Whether a watchdog process is connected and has acknowledged a deadline that still applies. */
+    boolean isGuarding();
+
     /** This agent says nothing more; what was told holds. */
     @Override
     void close();
