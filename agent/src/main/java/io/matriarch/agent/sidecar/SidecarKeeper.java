@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps what runs around PostgreSQL on this node as the situation wants it. Never holds up whoever calls it. */
+/** Keeps what runs around PostgreSQL on this node as the situation wants it. It renders files in the calling thread. */
 public final class SidecarKeeper implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SidecarKeeper.class);
@@ -40,9 +40,9 @@ public final class SidecarKeeper implements AutoCloseable {
     private final Troubles troubles;
     private final RecentSockets sockets;
     private final FormerPrimaryProbe formerPrimary;
-    private final Optional<PoolerVersion> pooler;
-    private final Optional<HaproxyVersion> haproxy;
-    private volatile List<String> collectors;
+    private Optional<PoolerVersion> pooler = Optional.empty();
+    private Optional<HaproxyVersion> haproxy = Optional.empty();
+    private volatile List<String> collectors = List.of();
     private Optional<Situation> situation = Optional.empty();
     private List<Sidecar> directed = List.of();
     private boolean readOnly;
@@ -59,19 +59,24 @@ public final class SidecarKeeper implements AutoCloseable {
         this.troubles = troubles;
         this.sockets = new RecentSockets(waiting.ticker());
         this.formerPrimary = new FormerPrimaryProbe(waiting.ticker());
+    }
+
+    /** Runs three programs, for which a new agent has no time before it has resumed the lease. */
+    private void findVersions() {
         var commands = new Commands(account, Path.of("/"));
         this.pooler = PoolerVersion.installed(commands);
         this.haproxy = HaproxyVersion.installed(commands);
         this.collectors = PostgresExporter.collectorsOf(PostgresExporter.PROGRAM, commands);
     }
 
-    /** Brings everything in line with what the agent knows now; returns at once. */
+    /** Brings everything in line with what the agent knows now, without waiting for the sidecars. */
     public synchronized void consider(Situation now) {
         var next = situation.map(now::orAsBefore).orElse(now);
         if (situation.filter(next::equals).isPresent()) {
             return;
         }
         if (situation.isEmpty()) {
+            findVersions();
             leftBehind().forEach(this::worker);
             threads.add(Thread.ofVirtual().name("exporter version").start(this::followExporter));
             var probe = new ServiceProbe(
