@@ -36,13 +36,13 @@ public final class DrainWorker {
      */
     public record Poolers(Consumer<Boolean> hold, Supplier<OptionalInt> transactions) {}
 
-    /** The work on one order. The worker's lock guards its fields. */
+    /** The work on one order. The worker's lock guards changes of its fields. */
     private static final class Run {
         private final DrainOrder order;
         private Deadline validUntil;
-        private Phase phase;
-        private List<String> awaited = List.of();
-        private boolean isOver;
+        private volatile Phase phase;
+        private volatile List<String> awaited = List.of();
+        private volatile boolean isOver;
 
         Run(DrainOrder order, Deadline validUntil) {
             this.order = order;
@@ -56,7 +56,7 @@ public final class DrainWorker {
     private final Waiting waiting;
     private final Runnable changed;
     private volatile AgentConfig config;
-    private @Nullable Run current;
+    private volatile @Nullable Run current;
 
     /** @param changed called when the orchestrator has to get a report at once */
     public DrainWorker(Home home, AgentConfig config, Poolers poolers, Waiting waiting, Runnable changed) {
@@ -93,11 +93,17 @@ public final class DrainWorker {
         Thread.ofVirtual().name("drain").start(() -> work(run));
     }
 
-    /** @param longTransactions those of the last health check */
-    public synchronized ClientsReport report(List<String> longTransactions) {
-        return new ClientsReport(
-                current == null || current.isOver || current.awaited.isEmpty() ? longTransactions : current.awaited,
-                Optional.ofNullable(current).map(run -> new ClientsReport.Progress(run.order.operation(), run.phase)));
+    /**
+     * Takes no lock, because its holder may be rendering the poolers' configuration.
+     *
+     * @param longTransactions those of the last health check
+     */
+    public ClientsReport report(List<String> longTransactions) {
+        var latest = current;
+        var progress =
+                Optional.ofNullable(latest).map(run -> new ClientsReport.Progress(run.order.operation(), run.phase));
+        var awaited = latest == null || latest.isOver ? List.<String>of() : latest.awaited;
+        return new ClientsReport(awaited.isEmpty() ? longTransactions : awaited, progress);
     }
 
     private void work(Run run) {
