@@ -4,7 +4,7 @@ import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.LeaseTimings;
 import java.time.Duration;
 
-/** Turns calls into calls of etcd, each bounded so that the next keepalive is never late because of the last. */
+/** Turns calls into calls of etcd, each bounded so that several keepalives fit into one lease. */
 public final class LeaseCaller {
 
     private static final Duration LEAST = Duration.ofMillis(400);
@@ -18,7 +18,7 @@ public final class LeaseCaller {
 
     /** Makes the call, in the calling thread. */
     LeaseAnswer call(LeaseCall call, LeaseTimings timings) {
-        var patience = patience(timings);
+        var patience = patience(call, timings);
         return switch (call) {
             case LeaseCall.Acquire(var epoch, var claim) ->
                 new LeaseAnswer.Acquired(lease.acquire(epoch, claim, timings.ttl(), patience));
@@ -33,7 +33,13 @@ public final class LeaseCaller {
         };
     }
 
-    /** How long one call may take. */
+    /** How long that call may take. Those by which a primary keeps its role get twice the usual time, so that a slow etcd does not end it. */
+    public static Duration patience(LeaseCall call, LeaseTimings timings) {
+        var changesRole = call instanceof LeaseCall.Acquire || call instanceof LeaseCall.Release;
+        return patience(timings).multipliedBy(changesRole ? 1 : 2);
+    }
+
+    /** The usual time for one call. */
     public static Duration patience(LeaseTimings timings) {
         var patience = timings.renewEvery();
         return patience.compareTo(LEAST) < 0 ? LEAST : patience.compareTo(MOST) > 0 ? MOST : patience;

@@ -14,10 +14,13 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,18 @@ final class EtcdChannels implements AutoCloseable {
     private static final Duration DRAIN = Duration.ofSeconds(2);
 
     private record Members(List<EtcdMember> all, AtomicInteger preferred) {
+        <T> EtcdReply<T> ask(int index, Budget budget, int parts, Call<T> call) {
+            var member = all.get(index);
+            try {
+                return new EtcdReply.Answer<>(member.ask(member.share(budget, parts), call));
+            } catch (StatusRuntimeException e) {
+                var why = EtcdMember.describe(e.getStatus());
+                return e.getStatus().getCode() == Status.Code.NOT_FOUND
+                        ? new EtcdReply.NoSuchLease<>(why)
+                        : new EtcdReply.Silence<>(member + ": " + why);
+            }
+        }
+
         void close() {
             all.forEach(EtcdMember::close);
         }
@@ -103,28 +118,58 @@ final class EtcdChannels implements AutoCloseable {
     }
 
     private static <T> EtcdReply<T> ask(Members etcd, Budget budget, Call<T> call) {
-        var members = etcd.all();
-        var preferred = etcd.preferred();
-        var first = preferred.get();
+        var size = etcd.all().size();
+        var first = etcd.preferred().get();
         var failures = new ArrayList<String>();
-        for (var turn = 0; turn < members.size() && !budget.isSpent(); turn++) {
-            var index = (first + turn) % members.size();
-            var member = members.get(index);
-            var share = Budget.of(budget.ticker(), budget.remaining().dividedBy(members.size() - turn));
-            try {
-                var value = member.ask(share, call);
-                preferred.set(index);
-                return new EtcdReply.Answer<>(value);
-            } catch (StatusRuntimeException e) {
-                var why = EtcdMember.describe(e.getStatus());
-                if (e.getStatus().getCode() == Status.Code.NOT_FOUND) {
-                    return new EtcdReply.NoSuchLease<>(why);
-                }
-                failures.add(member + ": " + why);
+        for (var turn = 0; turn < size && !budget.isSpent(); turn++) {
+            var reply = etcd.ask((first + turn) % size, budget, size - turn, call);
+            if (!(reply instanceof EtcdReply.Silence<T>(var why))) {
+                etcd.preferred().set((first + turn) % size);
+                return reply;
             }
+            failures.add(why);
         }
         return new EtcdReply.Silence<>(
                 failures.isEmpty() ? "timed out before any endpoint was tried" : String.join("; ", failures));
+    }
+
+    /**
+     * Asks the preferred member briefly, then all at once for the rest of the budget: a dead member costs little, and a slow etcd gets
+     * enough time. Not for writes, whose copies could overtake the next write.
+     */
+    private <T> EtcdReply<T> askAny(Budget budget, Call<T> call) {
+        var etcd = current;
+        var size = etcd.all().size();
+        if (size == 1 || budget.isSpent()) {
+            return ask(etcd, budget, call);
+        }
+        var first = etcd.ask(etcd.preferred().get(), budget, 2 * size, call);
+        if (!(first instanceof EtcdReply.Silence<T>) || budget.isSpent()) {
+            return first;
+        }
+        var replies = new ArrayBlockingQueue<Map.Entry<Integer, EtcdReply<T>>>(size);
+        IntStream.range(0, size)
+                .forEach(index -> Thread.ofVirtual()
+                        .name("etcd")
+                        .start(() -> replies.add(Map.entry(index, etcd.ask(index, budget, 1, call)))));
+        var failures = new ArrayList<>(
+                etcd.all().stream().map(member -> member + ": timed out").toList());
+        try {
+            for (var left = size; left > 0; left--) {
+                var reply = replies.poll(budget.remaining().toNanos(), TimeUnit.NANOSECONDS);
+                if (reply == null) {
+                    break;
+                }
+                if (!(reply.getValue() instanceof EtcdReply.Silence<T>(var why))) {
+                    etcd.preferred().set(reply.getKey());
+                    return reply.getValue();
+                }
+                failures.set(reply.getKey(), why);
+            }
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+        }
+        return new EtcdReply.Silence<>(String.join("; ", failures));
     }
 
     /** Carries out the steps of a protocol, each within what is left of the budget. */
@@ -144,7 +189,7 @@ final class EtcdChannels implements AutoCloseable {
                 case LeaseStep.KeepAlive<R>(var leaseId, var read, var then) -> {
                     var request = EtcdWire.request(read);
                     step = then.apply(
-                            ask(budget, (channel, limit) -> EtcdCalls.beat(channel, leaseId, request, limit)));
+                            askAny(budget, (channel, limit) -> EtcdCalls.beat(channel, leaseId, request, limit)));
                 }
                 case LeaseStep.Revoke<R>(var leaseId, var then) ->
                     step = then.apply(ask(budget, (channel, limit) -> EtcdCalls.revoke(channel, leaseId, limit)));

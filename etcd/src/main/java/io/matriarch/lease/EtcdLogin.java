@@ -49,6 +49,14 @@ final class EtcdLogin {
         this.user = user;
     }
 
+    /** A token outlives its connection, and a new login would make an etcd that is already slow hash the password. */
+    synchronized void inheritToken(EtcdLogin earlier) {
+        var known = earlier.authorized;
+        if (known != null && earlier.user.equals(user)) {
+            token = CompletableFuture.completedFuture(known.token());
+        }
+    }
+
     /** The connection for requests that say who asks. */
     private Channel admitted(Budget budget) {
         return with(await(token(budget.ticker()), budget));

@@ -10,6 +10,7 @@ import io.matriarch.protocol.agent.EtcdAccess;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -21,6 +22,8 @@ import org.slf4j.LoggerFactory;
 final class EtcdMember {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdMember.class);
+    /** A member that was restored to an earlier state may hang on a later token, so timeouts do not keep one for ever. */
+    private static final Duration KEEP_TOKEN = Duration.ofSeconds(30);
 
     private final EtcdEndpoint endpoint;
     private final EtcdAdmission admission;
@@ -35,6 +38,13 @@ final class EtcdMember {
 
     private volatile boolean closed;
     private volatile boolean logsFailures = true;
+    /** How long the last request took; 0 if it failed. */
+    private volatile long latencyNanos;
+
+    /** Begins at the first timeout since the last answer or other error. */
+    private volatile Optional<Budget> keepsToken = Optional.empty();
+
+    private Optional<EtcdLogin> lastLogin = Optional.empty();
 
     /**
      * One that was opened by {@code access}.
@@ -65,16 +75,29 @@ final class EtcdMember {
         return this;
     }
 
+    /** One of {@code parts} of the budget, or more if the last answer took about that long. */
+    Budget share(Budget budget, int parts) {
+        var left = budget.remaining().toNanos();
+        return Budget.of(budget.ticker(), Duration.ofNanos(Math.clamp(latencyNanos * 3 / 2, left / parts, left)));
+    }
+
     /** @throws StatusRuntimeException when it did not do what it was asked for, or nobody knows */
     <T> T ask(Budget budget, EtcdChannels.Call<T> call) {
         var isFirst = !hasAsked;
         var connection = connection();
         try {
+            var sent = budget.ticker().nanos();
             var value = connection.ask(budget, call);
+            latencyNanos = budget.ticker().nanos() - sent;
+            keepsToken = Optional.empty();
             answered();
             return value;
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() != Status.Code.NOT_FOUND) {
+                latencyNanos = 0;
+                keepsToken = isTimeout(e.getStatus())
+                        ? keepsToken.or(() -> Optional.of(Budget.of(budget.ticker(), KEEP_TOKEN)))
+                        : Optional.empty();
                 discard(connection);
                 if (!isFirst || e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED) {
                     failed(describe(e.getStatus()));
@@ -84,6 +107,14 @@ final class EtcdMember {
         } finally {
             hasAsked = true;
         }
+    }
+
+    /** etcd knows the deadline too, and may be the first to report it. */
+    private static boolean isTimeout(Status status) {
+        var description = String.valueOf(status.getDescription());
+        return status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                || description.contains("deadline exceeded")
+                || description.contains("request timed out");
     }
 
     /** For a stream, right after {@link #ask} was answered. */
@@ -112,7 +143,12 @@ final class EtcdMember {
         try {
             var access = admission.forNewConnection();
             var channel = connect(access);
-            return new Connection(channel, access, access.login().map(user -> new EtcdLogin(channel, user)));
+            var login = access.login().map(user -> new EtcdLogin(channel, user));
+            if (keepsToken.filter(time -> !time.isSpent()).isPresent()) {
+                login.ifPresent(next -> lastLogin.ifPresent(next::inheritToken));
+            }
+            lastLogin = login;
+            return new Connection(channel, access, login);
         } catch (UncheckedIOException | IllegalArgumentException unusable) {
             throw Status.UNAVAILABLE.withDescription(unusable.getMessage()).asRuntimeException();
         }

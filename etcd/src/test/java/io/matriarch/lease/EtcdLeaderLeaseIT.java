@@ -2,6 +2,12 @@ package io.matriarch.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Deadline;
+import io.grpc.MethodDescriptor;
 import io.matriarch.lease.LeaderLease.Acquisition;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.lease.LeaderLease.Publication;
@@ -17,16 +23,22 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import io.matriarch.testing.TestEtcd;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -313,6 +325,41 @@ class EtcdLeaderLeaseIT {
 
         assertThat(etcd.ctl("get", "/pg/pg-test/initialize", "--print-value-only"))
                 .isEqualTo("7");
+    }
+
+    @Test
+    void renewsAndRecordsWhenEveryMemberTakesOverASecond() {
+        var held = taken(one.acquire(new Epoch(1), TTL, PATIENCE));
+        var delay = new ClientInterceptor() {
+            @Override
+            public <Q, A> ClientCall<Q, A> interceptCall(
+                    MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                var end = Deadline.after(1100, TimeUnit.MILLISECONDS)
+                        .minimum(Objects.requireNonNull(options.getDeadline()));
+                while (method.getType() == MethodDescriptor.MethodType.UNARY && !end.isExpired()) {
+                    LockSupport.parkNanos(end.timeRemaining(TimeUnit.NANOSECONDS));
+                }
+                return next.newCall(method, options);
+            }
+        };
+        var channels = new EtcdChannels(
+                Collections.nCopies(3, etcd.endpoints().getFirst()), new EtcdAdmission(EtcdAccess.OPEN), delay);
+        var slow = remember(new EtcdLeaderLease(channels, "/pg/", InstanceId.parse("pg-test-1"), Ticker.system()));
+
+        assertThat(slow.renew(held, PATIENCE)).isEqualTo(new Renewal.Renewed(TTL));
+        assertThat(slow.recordLag(held, true, PATIENCE)).isTrue();
+    }
+
+    @Test
+    void aRenewalSkipsSilentMembersQuickly() throws IOException {
+        var held = taken(one.acquire(new Epoch(1), TTL, PATIENCE));
+        try (var silent = new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"))) {
+            var dead = "http://127.0.0.1:" + silent.getLocalPort();
+            var lease = lease(List.of(), dead, dead, etcd.endpoints().getFirst());
+
+            assertThat(timed(PATIENCE.dividedBy(4), () -> lease.renew(held, PATIENCE)))
+                    .isEqualTo(new Renewal.Renewed(TTL));
+        }
     }
 
     @Test

@@ -143,6 +143,12 @@ class GuardedEtcdIT {
             }
             assertThat(logins).hasValue(2);
 
+            channels.ask(budget, (_, _) -> {
+                throw Status.DEADLINE_EXCEEDED.asRuntimeException();
+            });
+            assertThat(request.call()).isInstanceOf(EtcdReply.Answer.class);
+            assertThat(logins).as("a timeout keeps the token").hasValue(2);
+
             admission.renew(access(Optional.of(new Login(AGENT.user(), new Secret("outdated")))));
             for (var attempt = 0; attempt < 5; attempt++) {
                 assertThat(request.call()).asString().contains("authentication failed");
