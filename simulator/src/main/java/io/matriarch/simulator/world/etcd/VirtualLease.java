@@ -29,7 +29,7 @@ public final class VirtualLease {
 
     /** Makes the call; {@code done} hears of it later, within the patience that production has. */
     public void call(LeaseCall call, LeaseTimings timings, Consumer<LeaseAnswer> done) {
-        var end = etcd.time.nowNanos() + LeaseCaller.patience(timings).toNanos();
+        var end = etcd.time.nowNanos() + LeaseCaller.patience(call, timings).toNanos();
         switch (call) {
             case LeaseCall.RecordStandbys(var handle, var next, var seen) ->
                 client.run(
