@@ -195,7 +195,7 @@ final class Takeover {
     private void runScript(String action, Runnable meanwhile) throws IOException {
         var script = script();
         var output = script.resolveSibling("takeover.log");
-        var process = new ProcessBuilder("sh", script.toString(), action)
+        var process = new ProcessBuilder(OsAccount.ofThisProcess().command(List.of("sh", script.toString(), action)))
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())

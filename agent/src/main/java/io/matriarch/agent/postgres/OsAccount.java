@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.internal.UsualPriority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,9 +30,11 @@ public record OsAccount(String name, List<String> prefix) {
         return new OsAccount(name, List.of("setpriv", "--reuid=" + name, "--regid=" + name, "--init-groups"));
     }
 
-    /** These words as a command of the account. */
+    /** These words as a command of the account, without the agent's priority. */
     public List<String> command(List<String> words) {
-        return Stream.concat(prefix.stream(), words.stream()).toList();
+        return Stream.of(UsualPriority.PREFIX, prefix, words)
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** Makes the account own {@code path}, when this process is another. */

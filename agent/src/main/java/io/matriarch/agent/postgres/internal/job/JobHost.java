@@ -10,7 +10,7 @@ import io.matriarch.agent.postgres.internal.host.SoftwareSurvey;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import java.time.InstantSource;
-import java.util.List;
+import java.util.stream.Stream;
 
 /** What jobs need of their host. */
 public record JobHost(
@@ -37,8 +37,11 @@ public record JobHost(
     OsAccount at(int niceness) {
         return new OsAccount(
                 account.name(),
-                account.command(
-                        List.of("nice", "-n", Integer.toString(niceness), "ionice", "-t", "-c", "2", "-n", "7")));
+                Stream.concat(
+                                account.prefix().stream(),
+                                Stream.of(
+                                        "nice", "-n", Integer.toString(niceness), "ionice", "-t", "-c", "2", "-n", "7"))
+                        .toList());
     }
 
     /** To the member's own server. */
