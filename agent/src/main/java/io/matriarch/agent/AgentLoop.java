@@ -5,11 +5,16 @@ import io.matriarch.agent.internal.RoutineThreads;
 import io.matriarch.agent.internal.ThrottledProgress;
 import io.matriarch.agent.internal.deadman.FenceWatch;
 import io.matriarch.agent.internal.deadman.Guardian;
+import io.matriarch.agent.internal.shell.Failures;
+import io.matriarch.agent.internal.shell.Inbox;
+import io.matriarch.agent.internal.shell.SerialWorker;
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.lease.LeaderLease.Renewal;
+import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.DriftReport;
@@ -23,17 +28,16 @@ import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.TcpProbe;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -54,6 +58,10 @@ final class AgentLoop {
     /** Somebody waits for the answer. */
     private static final Duration DRIFT_PATIENCE = Duration.ofSeconds(4);
 
+    private static final Duration CONFIG_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration WATCHDOG_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration WATCHDOG_POLL = Duration.ofMillis(10);
+
     /** How much of the patience for a shutdown clients are given before it begins. */
     private static final int PART_TO_SETTLE = 10;
 
@@ -61,7 +69,7 @@ final class AgentLoop {
     enum End {
         /** It was told to. */
         RETIRED,
-        /** A bug: the server was killed if it might have written. */
+        /** An internal error: PostgreSQL is left to the watchdog process. */
         BROKEN
     }
 
@@ -84,21 +92,27 @@ final class AgentLoop {
             Consumer<AgentState> seen,
             Consumer<OwnView> reported) {}
 
-    private final BlockingQueue<Input> inputs;
+    private final Inbox inputs;
+    private final Failures failures;
     private final Ticker ticker;
     private final ArchiveJobs jobs = new ArchiveJobs();
     private final Outlets outlets;
     private final ServerWorker worker;
 
     private final ExecutorService routine = RoutineThreads.start("routine", ROUTINE_THREADS);
+    private final ExecutorService leaseCalls = RoutineThreads.start("lease", ROUTINE_THREADS);
+    private final SerialWorker configWriter = new SerialWorker("config", 2);
 
+    private AgentConfig storedConfig;
     private AgentState state;
     private volatile boolean ended;
 
     /**
      * @param inputs where all others put theirs
      */
-    AgentLoop(AgentState initial, BlockingQueue<Input> inputs, Outlets outlets, Ticker ticker) {
+    AgentLoop(AgentState initial, Inbox inputs, Outlets outlets, Failures failures, Ticker ticker) {
+        this.storedConfig = initial.config();
+        this.failures = failures;
         this.state = initial;
         this.inputs = inputs;
         this.outlets = outlets;
@@ -107,36 +121,43 @@ final class AgentLoop {
         outlets.server().onExit(this::exited);
     }
 
-    static BlockingQueue<Input> queue() {
-        return new LinkedBlockingQueue<>();
-    }
-
     /** Runs until the agent is to end. */
     End run() throws InterruptedException {
         try {
             return loop();
         } finally {
             routine.shutdown();
+            leaseCalls.shutdown();
+            configWriter.close();
         }
     }
 
     private End loop() throws InterruptedException {
         var wakeAt = ticker.nanos();
         while (!ended) {
-            var next = inputs.poll(Math.max(0, wakeAt - ticker.nanos()), TimeUnit.NANOSECONDS);
+            var next = inputs.next(wakeAt - ticker.nanos());
+            var fatal = failures.fatal();
+            if (fatal.isPresent()) {
+                return broken(fatal.get());
+            }
             try {
-                wakeAt = step(next == null ? new Input.Tick() : next);
-            } catch (RuntimeException bug) {
-                LOG.error("internal error: the agent exits", bug);
-                if (state.deadlineNanos().isPresent()) {
-                    LOG.warn(
-                            "killing PostgreSQL, which could otherwise accept writes without an agent: {}",
-                            outlets.server().kill());
-                }
-                return End.BROKEN;
+                wakeAt = step(next);
+            } catch (RuntimeException | Error bug) {
+                return broken(bug);
             }
         }
         return End.RETIRED;
+    }
+
+    private End broken(Throwable bug) {
+        LOG.error("internal error: the agent exits", bug);
+        var waiting = new Waiting(ticker, Pause.real());
+        if (state.deadlineNanos().isPresent()
+                && !waiting.until(waiting.deadline(WATCHDOG_TIMEOUT), WATCHDOG_POLL, outlets.guardian()::isGuarding)) {
+            LOG.warn("no watchdog process guards the write deadline");
+            failures.isolate("fencing", this::kill);
+        }
+        return End.BROKEN;
     }
 
     /** Ends the loop, as {@link Action.Exit} does; PostgreSQL runs on. */
@@ -149,15 +170,45 @@ final class AgentLoop {
         var before = state.lastReport();
         if (input instanceof Input.Received(var channel, ToAgent.ChangeCatalog order)
                 && !Orders.isSucceeded(state.channels(), channel)) {
-            outlets.server().order(order);
+            failures.isolate("catalog changes", () -> outlets.server().order(order));
         }
         var step = AgentDecider.step(state, input, ticker.nanos());
-        state = step.next();
+        for (var action : step.actions()) {
+            if (action instanceof Action.KeepConfig(var config) && !config.equals(storedConfig)) {
+                storeAndRepeat(config, input);
+                return ticker.nanos();
+            }
+        }
         // First, so that whoever stops the server finds everybody told.
-        outlets.seen().accept(state);
+        outlets.seen().accept(step.next());
+        state = step.next();
         step.actions().forEach(this::perform);
-        tellPeople(before, state.lastReport());
+        inputs.done(input);
+        failures.isolate("the status log", () -> tellPeople(before, state.lastReport()));
         return step.wakeAtNanos();
+    }
+
+    /**
+     * A configuration reaches the disk before the agent acts on it. So its step is discarded, and taken again after the write. Later orders
+     * wait in the {@link Inbox} meanwhile, and the loop goes on.
+     */
+    private void storeAndRepeat(AgentConfig config, Input input) {
+        storedConfig = config;
+        configWriter.execute(() -> {
+            try {
+                outlets.files().keep(config);
+            } catch (IOException full) {
+                LOG.warn("cannot save the new agent configuration for the next start: {}", full.getMessage());
+            }
+        });
+        essential("config", () -> {
+            if (!configWriter.flush(CONFIG_TIMEOUT)) {
+                LOG.warn(
+                        "the new agent configuration is not on disk after {} s; using it all the same",
+                        CONFIG_TIMEOUT.toSeconds());
+            }
+            inputs.add(input);
+        });
     }
 
     private void perform(Action action) {
@@ -167,7 +218,7 @@ final class AgentLoop {
                         "killing PostgreSQL because {}; the agent has {} unread inputs",
                         AgentStory.reasonToKill(state, ticker.nanos()),
                         inputs.size());
-                beside("kill", () -> inputs.add(new Input.Ended(id, new WorkResult.Plain(kill()))));
+                essential("kill", () -> inputs.add(new Input.Ended(id, new WorkResult.Plain(kill()))));
             }
             case Action.MoveDeadline move -> {
                 outlets.fence().moveDeadline(move.untilNanos());
@@ -175,14 +226,17 @@ final class AgentLoop {
             }
             case Action.Serve(var id, var work) -> {
                 logBegin(work);
-                beside("work", () -> inputs.add(new Input.Ended(id, serve(id, work))));
+                essential("work", () -> inputs.add(new Input.Ended(id, serve(id, work))));
             }
-            case Action.Observe(var id) -> routine.execute(() -> inputs.add(new Input.Observed(id, observe())));
+            case Action.Observe(var id) -> {
+                var mayWrite = state.server().mayWrite();
+                routine.execute(failures.essential(() -> inputs.add(new Input.Observed(id, observe(mayWrite)))));
+            }
             case Action.Sing(var id, var count) ->
-                routine.execute(() -> {
+                routine.execute(failures.essential(() -> {
                     var sent = ticker.nanos();
                     inputs.add(new Input.Sung(id, sent, sing(count)));
-                });
+                }));
             case Action.Probe(var id, var address, var port, var patience) ->
                 beside(
                         "probe",
@@ -211,29 +265,18 @@ final class AgentLoop {
                     LOG.debug("etcd: {}", call);
                 }
                 var timings = state.config().lease();
-                routine.execute(() -> call(id, call, timings));
+                leaseCalls.execute(failures.essential(() -> call(id, call, timings)));
             }
             case Action.Save(var id, var pledge) ->
-                beside("save", () -> inputs.add(new Input.Saved(id, saved(pledge))));
-            case Action.KeepConfig(var config) -> {
-                try {
-                    outlets.files().keep(config);
-                } catch (IOException full) {
-                    LOG.warn("cannot save the new agent configuration for the next start: {}", full.getMessage());
-                }
-            }
+                essential("save", () -> inputs.add(new Input.Saved(id, saved(pledge))));
+            // Done before this step.
+            case Action.KeepConfig _ -> {}
             case Action.Send(var channel, var message) -> outlets.control().send(channel, withClients(message));
             case Action.HangUp(var channel) -> {
                 LOG.info("closing channel {}: another orchestrator has connected", channel);
                 outlets.control().hangUp(channel);
             }
-            case Action.FindDrift(var channel, var question, var drops) -> {
-                var declared = state.config().settings();
-                beside("find-drift", () -> {
-                    var report = drift(drops).withoutDropsOf(declared);
-                    outlets.control().send(channel, new FromAgent.DriftFound(question, report));
-                });
-            }
+            case Action.FindDrift(var channel, var question, var drops) -> findDrift(channel, question, drops);
             case Action.Tell(var report) -> {
                 outlets.control().tell(withClients(new FromAgent.Reported(report)));
                 outlets.reported()
@@ -247,6 +290,14 @@ final class AgentLoop {
         }
     }
 
+    private void findDrift(long channel, long question, List<CatalogObject> drops) {
+        var declared = state.config().settings();
+        beside("find-drift", () -> {
+            var report = drift(drops).withoutDropsOf(declared);
+            outlets.control().send(channel, new FromAgent.DriftFound(question, report));
+        });
+    }
+
     private FromAgent withClients(FromAgent message) {
         return message instanceof FromAgent.Reported(var report)
                 ? new FromAgent.Reported(report.withClients(outlets.clients().get()))
@@ -257,25 +308,30 @@ final class AgentLoop {
         Thread.ofVirtual().name(name).start(action);
     }
 
+    private void essential(String name, Runnable action) {
+        beside(name, failures.essential(action));
+    }
+
     private Outcome kill() {
-        try {
-            var outcome = outlets.server().kill();
-            LOG.warn("killing PostgreSQL: {}", AgentStory.of(outcome));
-            return outcome;
-        } catch (RuntimeException bug) {
-            LOG.error("internal error while killing PostgreSQL", bug);
-            return new Outcome.Failed(bug.toString());
-        }
+        var outcome = outlets.server().kill();
+        LOG.warn("killing PostgreSQL: {}", AgentStory.of(outcome));
+        return outcome;
     }
 
     private WorkResult serve(long id, ServerWork work) {
         WorkResult result;
         try {
             if (work instanceof ServerWork.Stop stop) {
-                outlets.settle().accept(stop.patience().dividedBy(PART_TO_SETTLE));
+                failures.isolate(
+                        "the sidecars",
+                        () -> outlets.settle().accept(stop.patience().dividedBy(PART_TO_SETTLE)));
             }
             result = worker.perform(work, progressOf(id));
         } catch (RuntimeException bug) {
+            if (work instanceof ServerWork.Count || work instanceof ServerWork.Detach) {
+                // The synchronous set, the pg_rpo guard and fencing depend on these.
+                throw bug;
+            }
             LOG.error("internal error in {}", work, bug);
             result = new WorkResult.Plain(new Outcome.Failed(bug.toString()));
         }
@@ -287,11 +343,15 @@ final class AgentLoop {
         return new ThrottledProgress(ticker, progress -> inputs.add(new Input.Progressed(id, progress)));
     }
 
-    private PostgresReport observe() {
+    private PostgresReport observe(boolean mayWrite) {
         try {
             return outlets.server().observe(LOOK_PATIENCE);
         } catch (RuntimeException bug) {
-            LOG.error("internal error while polling PostgreSQL", bug);
+            if (mayWrite) {
+                // The pg_rpo guard and the synchronous set depend on a primary's polls.
+                throw bug;
+            }
+            failures.warn("the health check", bug);
             return PostgresReport.of(PostgresReport.ServerState.UNKNOWN);
         }
     }
@@ -306,15 +366,10 @@ final class AgentLoop {
     }
 
     private Outcome sing(Optional<Action.Count> count) {
-        try {
-            var server = outlets.server();
-            return count.isPresent()
-                    ? server.commit(count.get().epoch(), count.get().standbys())
-                    : server.commit();
-        } catch (RuntimeException bug) {
-            LOG.error("internal error in the heartbeat write", bug);
-            return new Outcome.Failed(bug.toString());
-        }
+        var server = outlets.server();
+        return count.isPresent()
+                ? server.commit(count.get().epoch(), count.get().standbys())
+                : server.commit();
     }
 
     private ArchiveReport look(ServerSettings settings, boolean leads) {
@@ -354,19 +409,14 @@ final class AgentLoop {
 
     private void call(long id, LeaseCall call, LeaseTimings timings) {
         var sent = ticker.nanos();
-        try {
-            var answer = outlets.lease().call(call, timings);
-            if (call instanceof LeaseCall.RecordLag) {
-                // Under a bulk load this changes several times a second.
-                LOG.debug("{}", AgentStory.of(call, answer));
-            } else if (!(call instanceof LeaseCall.Renew) || isBad(answer)) {
-                LOG.info("{}", AgentStory.of(call, answer));
-            }
-            inputs.add(new Input.Answered(id, sent, answer));
-        } catch (RuntimeException bug) {
-            // Without an answer the decider takes the call for lost after a while.
-            LOG.error("internal error in {}", call, bug);
+        var answer = outlets.lease().call(call, timings);
+        if (call instanceof LeaseCall.RecordLag) {
+            // Under a bulk load this changes several times a second.
+            LOG.debug("{}", AgentStory.of(call, answer));
+        } else if (!(call instanceof LeaseCall.Renew) || isBad(answer)) {
+            LOG.info("{}", AgentStory.of(call, answer));
         }
+        inputs.add(new Input.Answered(id, sent, answer));
     }
 
     private static boolean isBad(LeaseAnswer answer) {

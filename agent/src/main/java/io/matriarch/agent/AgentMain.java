@@ -3,6 +3,9 @@ package io.matriarch.agent;
 import io.matriarch.agent.callback.CallbackRunner;
 import io.matriarch.agent.internal.deadman.DeadmanLink;
 import io.matriarch.agent.internal.deadman.DeadmanProcess;
+import io.matriarch.agent.internal.shell.CrashLoop;
+import io.matriarch.agent.internal.shell.Failures;
+import io.matriarch.agent.internal.shell.QueuedLog;
 import io.matriarch.agent.logs.LogKeeper;
 import io.matriarch.agent.logs.LogShipper;
 import io.matriarch.agent.postgres.Backrest;
@@ -117,6 +120,9 @@ public final class AgentMain {
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
             return DONE;
+        } catch (RuntimeException | Error bug) {
+            LOG.error("internal error: the agent exits", bug);
+            return BROKEN;
         }
     }
 
@@ -129,7 +135,12 @@ public final class AgentMain {
         var waiting = new Waiting(ticker, Pause.real());
         var troubles = new Troubles();
         var gone = new CountDownLatch(1);
-        try (var dcs = new AgentEtcd(config, troubles, ticker);
+        var crashes = new CrashLoop(
+                AgentFiles.directory(base, config.instance()), config.settings().rto(), InstantSource.system());
+        crashes.checkStart();
+        try (var _ = QueuedLog.open();
+                var failures = new Failures(troubles::tell);
+                var dcs = new AgentEtcd(config, troubles, ticker);
                 var files = open(config, usual, replaced, dcs.lease(), waiting);
                 var _ = Takeover.ifPlanned(config, usual, files, dcs.lease(), account, waiting)) {
             giveTo(account, usual.directory());
@@ -139,14 +150,24 @@ public final class AgentMain {
                     "pg_data",
                     location.problem().map(problem -> AgentReport.ADVICE + config.instance() + ": " + problem));
             dcs.start(files);
-            return run(config, location.home(), files, dcs, troubles, gone);
+            var status = run(config, location.home(), files, dcs, troubles, failures, gone);
+            if (status == BROKEN) {
+                crashes.recordFailure();
+            }
+            return status;
         } finally {
             gone.countDown();
         }
     }
 
     private static int run(
-            AgentConfig config, Home home, AgentFiles files, AgentEtcd dcs, Troubles troubles, CountDownLatch gone)
+            AgentConfig config,
+            Home home,
+            AgentFiles files,
+            AgentEtcd dcs,
+            Troubles troubles,
+            Failures failures,
+            CountDownLatch gone)
             throws IOException, InterruptedException {
         var ticker = Ticker.system();
         var account = account();
@@ -202,11 +223,13 @@ public final class AgentMain {
                     ticker,
                     InstantSource.system());
             var signalled = new AtomicBoolean();
-            var end = process.run(stop -> Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-                signalled.set(true);
-                stop.run();
-                await(gone);
-            })));
+            var end = process.run(
+                    failures,
+                    stop -> Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                        signalled.set(true);
+                        stop.run();
+                        await(gone);
+                    })));
             if (end == AgentLoop.End.RETIRED && !signalled.get()) {
                 // The instance has left its cluster.
                 files.forgetEtcd();
@@ -225,6 +248,8 @@ public final class AgentMain {
             AgentConfig config, Home home, List<ProcessHandle> replaced, LeaderLease lease, Waiting waiting)
             throws IOException {
         lease.configure(config.settings());
+        // The loop's first action resumes the lease. An agent that does not get that far must not prolong it.
+        Thread.ofVirtual().name("etcd warm-up").start(() -> AgentReplacement.warmUp(lease));
         var base = Path.of(config.baseDirectory());
         for (var old : replaced) {
             AgentReplacement.prepare(config, home, lease, waiting);

@@ -2,6 +2,9 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.internal.deadman.FenceWatch;
 import io.matriarch.agent.internal.deadman.Guardian;
+import io.matriarch.agent.internal.shell.Failures;
+import io.matriarch.agent.internal.shell.Inbox;
+import io.matriarch.agent.internal.shell.SerialWorker;
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Home;
@@ -23,16 +26,20 @@ import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -47,6 +54,9 @@ import org.slf4j.LoggerFactory;
 final class AgentProcess {
 
     private static final Logger LOG = LoggerFactory.getLogger(AgentProcess.class);
+    private static final int SIDECAR_BACKLOG = 256;
+    /** How long a new agent puts off other work until it has authority. */
+    private static final Duration LEASE_FIRST = Duration.ofSeconds(3);
 
     private final AgentConfig config;
     private final AgentFiles files;
@@ -64,6 +74,7 @@ final class AgentProcess {
     private Optional<Long> led = Optional.empty();
 
     private final LastAnswer lastAnswer = new LastAnswer();
+    private final CountDownLatch resumed = new CountDownLatch(1);
     private final Https https;
     private final OrchestratorCalls calls;
 
@@ -107,13 +118,13 @@ final class AgentProcess {
      * @param running is handed the way to end it from outside, once
      * @throws IOException when its files or its sockets cannot be had
      */
-    AgentLoop.End run(Consumer<Runnable> running) throws IOException, InterruptedException {
-        var inputs = AgentLoop.queue();
+    AgentLoop.End run(Failures failures, Consumer<Runnable> running) throws IOException, InterruptedException {
+        var inputs = new Inbox();
         var snapshot = new AtomicReference<Optional<Snapshot>>(Optional.empty());
         var pledge = files.pledge();
         var socket = files.socket();
         var vigil = guardian.begin(until -> inputs.add(new Input.DeadlineAcknowledged(until)));
-        var decider = lease.caller().map(etcd -> new DeciderThread(config, etcd, ticker, clock, inputs::add));
+        var decider = lease.caller().map(etcd -> new DeciderThread(config, etcd, ticker, clock, inputs::order));
         var orchestrators = new CompletableFuture<ControlServer>();
         var upgrades = new UpgradeWorker(
                 server.upgrade(), message -> orchestrators.join().tell(message));
@@ -125,6 +136,7 @@ final class AgentProcess {
         var shutdown = HostShutdown.thread(
                 home(), request -> calls.ask(request, Optional.empty()), new Waiting(ticker, Pause.real()));
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+                var sidecars = new SerialWorker("sidecars", SIDECAR_BACKLOG);
                 var fence = new FenceWatch(server, ticker, () -> inputs.add(new Input.Tick()));
                 var certificates = watchCertificates(snapshot::get);
                 var logins = new LoginWatch(home(), ticker, around.troubles(), inputs::add);
@@ -136,15 +148,15 @@ final class AgentProcess {
                         (host, peer, problem) -> inputs.add(new Input.PeerSeen(host, peer, problem)));
                 var port = RestPort.open(() -> rest(snapshot::get, certificates), Pause.real(), this::troubled);
                 var control = ControlServer.start(socket, welcome(), input -> {
-                    configureAhead(input, port);
+                    failures.isolate("the REST port", () -> configureAhead(input, port));
                     calls.hear(input);
-                    integrity.ifPresent(link -> link.hear(input));
+                    failures.isolate("the integrity checks", () -> integrity.ifPresent(link -> link.hear(input)));
                     if (input instanceof Input.Received(var _, ToAgent.Upgrade(var message))) {
                         upgrades.receive(message);
                     } else if (input instanceof Input.Received(var _, ToAgent.Drain(var order))) {
                         drains.receive(order);
                     } else {
-                        inputs.add(input);
+                        inputs.order(input);
                     }
                 })) {
             orchestrators.complete(control);
@@ -160,34 +172,30 @@ final class AgentProcess {
                     guardian,
                     publisher,
                     control,
-                    around.sidecars()::settle,
+                    timeout -> settle(sidecars, timeout),
                     () -> drains.report(server.longTransactions()),
                     state -> {
                         led = state.lastLed(led, ticker.nanos());
                         server.handsOff(state.config().keepsHandsOff());
                         snapshot.set(seen(state, publisher));
-                        port.snapshotChanged();
-                        https.consider(state.config());
-                        etcdSettings.accept(state.config());
-                        around.consider(state, ticker.nanos());
-                        drains.consider(
-                                state.config(),
-                                state.duty().isStopping() || state.server().isDown());
-                        upgrades.consider(state);
-                        logins.consider(state);
-                        primaryPort.consider(state);
                         site.consider(state.config(), new SiteClients(state).awaitsPrimary());
-                        integrity.ifPresent(link -> link.consider(state));
+                        failures.isolate("the REST port", port::snapshotChanged);
+                        considerAround(state, sidecars, drains, failures);
+                        failures.isolate("the major upgrade", () -> upgrades.consider(state));
+                        failures.isolate("the login probe", () -> logins.consider(state));
+                        failures.isolate("the check of the primary's port", () -> primaryPort.consider(state));
+                        failures.isolate(
+                                "the integrity checks", () -> integrity.ifPresent(link -> link.consider(state)));
                     },
                     own -> decider.ifPresent(thread -> thread.reported(own)));
             var seed = clock.instant().toEpochMilli() ^ config.instance().hashCode();
             var loop = new AgentLoop(
-                    AgentState.initial(config, pledge, vigil, seed, ticker.nanos()), inputs, outlets, ticker);
+                    AgentState.initial(config, pledge, vigil, seed, ticker.nanos()), inputs, outlets, failures, ticker);
             around.begin(inputs::add);
             files.announce(socket);
             running.accept(loop::end);
             LOG.info("agent of {} is listening on {}", config.instance(), socket);
-            rehearse();
+            sidecars.execute(this::awaitLeaseAndRehearse);
             shutdown.start();
             return loop.run();
         } finally {
@@ -195,6 +203,32 @@ final class AgentProcess {
             decider.ifPresent(DeciderThread::close);
             backups.integrity().ifPresent(IntegrityWork::stop);
             files.withdraw(socket);
+        }
+    }
+
+    private void considerAround(AgentState state, SerialWorker sidecars, DrainWorker drains, Failures failures) {
+        var now = ticker.nanos();
+        if (state.pledge().lease().isEmpty()
+                || state.leader().isPresent()
+                || state.server().isDown()) {
+            resumed.countDown();
+        }
+        failures.isolate("the REST certificate", () -> https.consider(state.config()));
+        failures.isolate("the etcd settings", () -> etcdSettings.accept(state.config()));
+        around.consider(state, failures);
+        sidecars.execute(() -> {
+            var serverStops = state.duty().isStopping() || state.server().isDown();
+            failures.isolate("the sidecars", () -> around.considerSidecars(state, now));
+            failures.isolate("the drain of clients", () -> drains.consider(state.config(), serverStops));
+            failures.isolate("the PgBouncer exporter", () -> around.poolers().consider(state.config()));
+        });
+    }
+
+    /** The poolers first have to learn of the step that stops the server. */
+    private void settle(SerialWorker sidecars, Duration timeout) {
+        var deadline = Deadline.in(timeout, ticker);
+        if (sidecars.flush(timeout)) {
+            around.sidecars().settle(deadline.left());
         }
     }
 
@@ -258,7 +292,13 @@ final class AgentProcess {
     }
 
     /** Behind everything that is really to be done. */
-    private void rehearse() {
+    private void awaitLeaseAndRehearse() {
+        try {
+            var _ = resumed.await(LEASE_FIRST.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+            return;
+        }
         var rehearsal = Thread.ofPlatform()
                 .name("rehearsal")
                 .daemon()

@@ -52,6 +52,11 @@ final class AgentReplacement {
             LOG.warn("etcd has not answered for {} s; replacing the agent all the same", ETCD_TIMEOUT.toSeconds());
             return;
         }
+        warmUp(lease);
+    }
+
+    /** Connects to etcd, logs in and loads the code of a renewal, without renewing anything. */
+    static void warmUp(LeaderLease lease) {
         lease.renew(NO_LEASE, ETCD_CALL);
     }
 

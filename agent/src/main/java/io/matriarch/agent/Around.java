@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.internal.shell.Failures;
 import io.matriarch.agent.logs.LogShipper;
 import io.matriarch.agent.postgres.ExtensionInstaller;
 import io.matriarch.agent.sidecar.AddressKeeper;
@@ -13,7 +14,7 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Member;
 import java.util.function.Consumer;
 
-/** Everything around PostgreSQL on this node, which follows from what the agent knows. Never holds the agent up. */
+/** Everything around PostgreSQL on this node, which follows from what the agent knows. */
 record Around(
         SidecarKeeper sidecars,
         AddressKeeper address,
@@ -31,14 +32,23 @@ record Around(
         etcd.start();
     }
 
-    /** Called after each step of the agent. */
-    void consider(AgentState state, long nowNanos) {
+    /** Called by the agent's loop after each step, so nothing here may block. */
+    void consider(AgentState state, Failures failures) {
         var config = state.config();
-        poolers.consider(config);
-        logs.consider(config);
-        callbacks.consider(state);
+        failures.isolate("log shipping", () -> logs.consider(config));
+        failures.isolate("the callbacks", () -> callbacks.consider(state));
+        failures.isolate(
+                "the upkeep of etcd",
+                () -> etcd.consider(config.settings(), state.pledge().isToLead()));
+        if (!failures.isolate("the virtual IP", () -> considerAddress(state))) {
+            address.withdraw();
+        }
+    }
+
+    /** Called for each step, outside the loop. */
+    void considerSidecars(AgentState state, long nowNanos) {
+        var config = state.config();
         state.server().seen().supplies().space().ifPresent(disks -> sidecars.considerReadOnly(disks.refusesWrites()));
-        etcd.consider(config.settings(), state.pledge().isToLead());
         var clients = new SiteClients(state);
         if (sidecars.hasBegun() || !(mayFindItselfLeading(state) || clients.areUndecided())) {
             sidecars.consider(new Situation(
@@ -49,6 +59,11 @@ record Around(
                     state.isToRest(),
                     clients.target()));
         }
+    }
+
+    private void considerAddress(AgentState state) {
+        var config = state.config();
+        var clients = new SiteClients(state);
         config.settings()
                 .around()
                 .virtualAddress()

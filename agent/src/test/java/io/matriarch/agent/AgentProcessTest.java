@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.internal.shell.Failures;
 import io.matriarch.agent.logs.LogShipper;
 import io.matriarch.agent.postgres.Backrest;
 import io.matriarch.agent.postgres.ExtensionInstaller;
@@ -25,13 +26,17 @@ import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The whole shell around fakes: a process in this JVM. */
 class AgentProcessTest {
@@ -43,6 +48,8 @@ class AgentProcessTest {
     private final FakePostgres server = new FakePostgres();
     private final FakeLease lease = new FakeLease();
     private final FakeGuardian guardian = new FakeGuardian();
+    private final CompletableFuture<SidecarKeeper> keeper = new CompletableFuture<>();
+    private volatile Consumer<AgentConfig> onStep = _ -> {};
 
     AgentProcessTest(@TempDir Path base) {
         this.base = base;
@@ -82,7 +89,8 @@ class AgentProcessTest {
     private AgentLoop.End live(LeaseTimings timings, Ticker ticker, CompletableFuture<Runnable> started)
             throws Exception {
         var troubles = new Troubles();
-        try (var files = AgentFiles.open(base, AgentWorld.SELF);
+        try (var failures = new Failures(troubles::tell);
+                var files = AgentFiles.open(base, AgentWorld.SELF);
                 var sidecars = new SidecarKeeper(
                         base, OsAccount.ofThisProcess(), new Waiting(ticker, Pause.real()), troubles);
                 var claims = new EtcdAddressKey(
@@ -102,7 +110,7 @@ class AgentProcessTest {
                     server,
                     new Backrest(Home.below(base, AgentWorld.SELF, List.of()), OsAccount.ofThisProcess(), ticker),
                     lease,
-                    _ -> {},
+                    config -> onStep.accept(config),
                     guardian,
                     new Around(
                             sidecars, address, poolers, logs, extensions, space, new Callbacks((_, _) -> {}), troubles),
@@ -110,7 +118,8 @@ class AgentProcessTest {
                     "build",
                     ticker,
                     InstantSource.system());
-            return process.run(started::complete);
+            keeper.complete(sidecars);
+            return process.run(failures, started::complete);
         }
     }
 
@@ -227,6 +236,88 @@ class AgentProcessTest {
             guardian.there = true;
             agent.channel.awaitReport(LIMIT, seen -> seen.postgres().isWritable());
         }
+    }
+
+    private Running primary() throws Exception {
+        var agent = new Running(
+                new LeaseTimings(Duration.ofSeconds(10), Duration.ofMillis(200), Duration.ofSeconds(2)),
+                Ticker.system());
+        agent.channel.say(new ToAgent.Assign(AgentWorld.bootstrap(1)));
+        agent.channel.awaitReport(LIMIT, seen -> seen.postgres().isWritable());
+        return agent;
+    }
+
+    private void awaitRenewals() {
+        var before = lease.renewals.get();
+        Eventually.within(LIMIT, () -> lease.renewals.get() >= before + 3);
+    }
+
+    private static void bug() {
+        throw new IllegalStateException("a bug");
+    }
+
+    @Test
+    void reportsAFailingSideFeatureAndKeepsRenewing() throws Exception {
+        try (var agent = primary()) {
+            onStep = _ -> bug();
+            agent.channel.awaitReport(LIMIT, seen -> seen.toString().contains("internal error in the etcd settings"));
+            Thread.ofVirtual().name("exporter").start(AgentProcessTest::bug);
+            agent.channel.awaitReport(LIMIT, seen -> seen.toString().contains("the thread \"exporter\""));
+            awaitRenewals();
+        }
+        assertThat(server.kills).hasValue(0);
+    }
+
+    @Test
+    void renewsWhileTheSidecarsAreBlocked() throws Exception {
+        try (var _ = primary()) {
+            var sidecars = keeper.get();
+            synchronized (sidecars) {
+                awaitRenewals();
+            }
+        }
+    }
+
+    @Test
+    void storesAConfigurationBeforeItActsOnItOrOnLaterOrders() throws Exception {
+        var next = config(AgentWorld.TIMINGS.lease());
+        var wasStored = new CompletableFuture<Boolean>();
+        try (var agent = primary()) {
+            onStep = config -> {
+                if (config.lease().equals(next.lease())) {
+                    wasStored.complete(Files.exists(base.resolve("pg-test-1/agent/config.json")));
+                }
+            };
+            agent.channel.say(new ToAgent.Configure(next));
+            agent.channel.say(new ToAgent.Retire(false));
+
+            assertThat(agent.end).succeedsWithin(LIMIT);
+            assertThat(wasStored).isCompletedWithValue(true);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void exitsWhenAPrimarysPollThrowsAndKillsOnlyWithoutAWatchdog(boolean hasWatchdog) throws Exception {
+        try (var agent = primary()) {
+            guardian.there = hasWatchdog;
+            server.onPoll = AgentProcessTest::bug;
+
+            assertThat(agent.end).succeedsWithin(LIMIT).isEqualTo(AgentLoop.End.BROKEN);
+        }
+        assertThat(server.isWritable()).isEqualTo(hasWatchdog);
+    }
+
+    @Test
+    void exitsWhenTheSiteCheckDiesOfAnError() throws Exception {
+        try (var agent = primary()) {
+            Thread.ofVirtual().name("site probe").start(() -> {
+                throw new StackOverflowError();
+            });
+
+            assertThat(agent.end).succeedsWithin(LIMIT).isEqualTo(AgentLoop.End.BROKEN);
+        }
+        assertThat(server.kills).hasValue(0);
     }
 
     @Test

@@ -9,11 +9,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** An etcd in which nobody else lives. */
 final class FakeLease implements LeaderLease {
 
     final CopyOnWriteArrayList<Publication> publications = new CopyOnWriteArrayList<>();
+    final AtomicInteger renewals = new AtomicInteger();
     volatile boolean answers = true;
     volatile Optional<LeaseHandle> held = Optional.empty();
     private volatile long last;
@@ -43,6 +45,7 @@ final class FakeLease implements LeaderLease {
 
     @Override
     public Renewal renew(LeaseHandle lease, Duration patience) {
+        renewals.incrementAndGet();
         if (!answers) {
             return new Renewal.Unknown("frozen");
         }

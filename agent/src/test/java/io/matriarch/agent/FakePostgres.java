@@ -23,6 +23,7 @@ final class FakePostgres implements PostgresServer {
 
     final AtomicInteger kills = new AtomicInteger();
     volatile int filesToReport;
+    volatile Runnable onPoll = () -> {};
     private DataDirectory disk = new DataDirectory.Absent();
     private Optional<ServerRole> running = Optional.empty();
     private Runnable listener = () -> {};
@@ -149,6 +150,7 @@ final class FakePostgres implements PostgresServer {
 
     @Override
     public synchronized PostgresReport observe(Duration patience) {
+        onPoll.run();
         if (running.isEmpty()) {
             return PostgresReport.of(disk instanceof DataDirectory.Absent ? ServerState.ABSENT : ServerState.STOPPED);
         }
