@@ -26,6 +26,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Agents under a real systemd, on Debian hosts without Java; etcd and the orchestrator run on this machine. Needs root. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -120,6 +122,21 @@ final class SystemdSystemIT {
     }
 
     @Test
+    @Order(1)
+    void favorsTheAgentAndTheWatchdogButNotPostgres() {
+        var priorities = "for p in $(pgrep %s); do echo $(ps -o ni= $p) $(cat /proc/$p/oom_score_adj); done | sort -u";
+        // A container may lack the capability.
+        var score = hosts.run(1, "choom -n -1000 true").exitCode() == 0 ? -1000 : 0;
+
+        assertThat(hosts.run(1, priorities.formatted("-x 'java|watchdog'"))
+                        .orThrow()
+                        .strip())
+                .isEqualTo("-15 " + score);
+        assertThat(hosts.run(1, priorities.formatted("-x postgres")).orThrow().strip())
+                .isEqualTo("0 0");
+    }
+
+    @Test
     @Order(2)
     void movesARunningAgentIntoAUnitThatIsAddedLater() throws IOException {
         var started = startTimes();
@@ -147,14 +164,15 @@ final class SystemdSystemIT {
         assertThat(startTimes()).isEqualTo(started);
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"KILL", "TERM"})
     @Order(4)
-    void restartsAKilledAgentWithNoOrchestrator() throws InterruptedException {
+    void restartsAKilledAgentWithNoOrchestrator(String signal) throws InterruptedException {
         orchestrator.destroyForcibly().waitFor();
         var started = startTimes();
         var agent = agent(2);
 
-        hosts.run(2, "kill -KILL " + agent).orThrow();
+        hosts.run(2, "kill -%s %s".formatted(signal, agent)).orThrow();
 
         Eventually.asserting(LIMIT, () -> {
             assertThat(agent(2)).isNotEqualTo(agent);
@@ -175,6 +193,20 @@ final class SystemdSystemIT {
         hosts.run(3, "test ! -e /proc/%s/cwd".formatted(agent)).orThrow();
         assertThat(startTimes()).isEqualTo(started);
         hosts.run(3, "systemctl start " + unit(3).name()).orThrow();
+    }
+
+    @Test
+    @Order(4)
+    void aRebootMakesAFastShutdownWhileTheUnitIsInactive() throws InterruptedException {
+        orchestrator.destroyForcibly().waitFor();
+        var requests = "grep -rhs --include='*.log' 'received fast shutdown' %s | wc -l".formatted(home(3));
+        var before = Integer.parseInt(hosts.run(3, requests).orThrow().strip());
+        hosts.run(3, "systemctl stop " + unit(3).name()).orThrow();
+
+        hosts.reboot(3);
+
+        Eventually.within(LIMIT, () -> sql(3, "select 1").exitCode() == 0);
+        assertThat(Integer.parseInt(hosts.run(3, requests).orThrow().strip())).isGreaterThan(before);
     }
 
     @Test

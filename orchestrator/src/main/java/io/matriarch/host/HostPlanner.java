@@ -186,7 +186,11 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                 .filter(file -> isOutdated(facts, file, startCommand(unit.name())))
                 .map(file -> Plan.of(new Step.WriteFile(file, false)))
                 .reduce(sudo(facts), Plan::and);
-        return facts.isEnabled(unit.name()) ? files : files.and(Plan.of(new Step.EnableUnit(unit.name())));
+        // Enabling also starts the unit for the host's shutdown, which may be new.
+        var isCurrent = unit.files().stream()
+                .filter(file -> file.path().endsWith(".service"))
+                .noneMatch(file -> isOutdated(facts, file, startCommand(unit.name())));
+        return isCurrent && facts.isEnabled(unit.name()) ? files : files.and(Plan.of(new Step.EnableUnit(unit.name())));
     }
 
     static String startCommand(String unit) {

@@ -237,7 +237,8 @@ final class AgentHost {
                 java + "/bin/java",
                 // The objects of the AOT cache have to fit, which scripts/agent-cache checks.
                 "-Xms12m",
-                "-Xmx128m",
+                // Only a limit: it leaves room for large backup catalogs, because a full heap ends the agent.
+                "-Xmx512m",
                 "-Xss512k",
                 "-XX:+UseSerialGC",
                 // A full collection returns free memory at once.

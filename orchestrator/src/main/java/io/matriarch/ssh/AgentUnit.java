@@ -37,16 +37,19 @@ public record AgentUnit(String user, String baseDirectory, InstanceId instance) 
         return "matriarch-agent@" + instance.value() + ".service";
     }
 
-    /** The template unit, which all instances of a host share, and the sudo rule that lets the orchestrator start this one. */
+    /** The template units, which all instances of a host share, and the sudo rule that lets the orchestrator start this one. */
     public List<RootFile> files() {
-        var unit = RemoteScript.read("matriarch-agent@.service")
-                .replace("@USER@", user)
-                .replace("@BASE@", baseDirectory);
         var rule = "%s ALL=(root) NOPASSWD: /usr/bin/systemctl start %s, /usr/bin/systemctl restart %2$s\n"
                 .formatted(user, name());
         return List.of(
-                new RootFile("/etc/systemd/system/matriarch-agent@.service", "644", unit),
-                new RootFile("/etc/sudoers.d/matriarch-agent-" + instance.value(), "440", rule));
+                template("matriarch-agent@.service"),
+                new RootFile("/etc/sudoers.d/matriarch-agent-" + instance.value(), "440", rule),
+                template("matriarch-shutdown@.service"));
+    }
+
+    private RootFile template(String name) {
+        var text = RemoteScript.read(name).replace("@USER@", user).replace("@BASE@", baseDirectory);
+        return new RootFile("/etc/systemd/system/" + name, "644", text);
     }
 
     /**
@@ -65,6 +68,6 @@ public record AgentUnit(String user, String baseDirectory, InstanceId instance) 
                 new RootFile(
                         "/etc/systemd/system/session-.scope.d/matriarch-%s.conf".formatted(instance),
                         "644",
-                        "[Unit]\nBefore=%s\n".formatted(name())));
+                        "[Unit]\nBefore=%s matriarch-shutdown@%s.service\n".formatted(name(), instance)));
     }
 }

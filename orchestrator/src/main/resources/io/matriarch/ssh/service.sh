@@ -1,4 +1,4 @@
-# What the systemd unit runs. The orchestrator stores it as agent/service.sh, after lines that set $action and the agent's command.
+# What the systemd units run. The orchestrator stores it as agent/service.sh, after lines that set $action and the agent's command.
 # shellcheck shell=sh disable=SC2154 # variables of common.sh and launch.sh
 
 # Starts an agent, in place of the running one if there is one, and exits as it does.
@@ -24,13 +24,37 @@ await() {
     return 1
 }
 
+# Whether PostgreSQL runs; sets $postmaster.
+find_postmaster() {
+    postmaster=$(head -n 1 "$data/postmaster.pid" 2>/dev/null)
+    in_data_directory "${postmaster:-0}"
+}
+
+# Repeats the scan, because a process may have forked during it.
+kill_postgres() {
+    for _ in 1 2 3 4 5 6 7 8 9 10; do
+        killed=
+        for process in /proc/[0-9]*; do
+            if in_data_directory "${process#/proc/}" && kill -KILL "${process#/proc/}" 2>/dev/null; then killed=yes; fi
+        done
+        [ -n "$killed" ] || return 0
+        sleep 0.1
+    done
+}
+
+# A server that the watchdog process has frozen may have been replaced, so it must not run again.
+kill_if_frozen() {
+    if find_postmaster && grep -qs '^State:.T' "/proc/$postmaster/status"; then kill_postgres; fi
+}
+
 # A fast shutdown, in which a primary sends all its WAL to the standbys.
 stop_postgres() {
-    postmaster=$(head -n 1 "$data/postmaster.pid" 2>/dev/null)
+    find_postmaster || return 0
+    stopping=$postmaster
     remaining=1200
-    in_data_directory "${postmaster:-0}" || return 0
-    kill -INT "$postmaster"
-    while [ "$remaining" -gt 0 ] && in_data_directory "$postmaster"; do
+    kill -INT "$stopping"
+    while [ "$remaining" -gt 0 ] && in_data_directory "$stopping"; do
+        kill_if_frozen
         remaining=$((remaining - 1))
         sleep 0.1
     done
@@ -48,7 +72,8 @@ stop_agent() {
 hand_over() {
     [ ! -e "$data/standby.signal" ] && touch "$agent/host-stops" || return 0
     remaining=1050
-    while [ "$remaining" -gt 0 ] && [ -e "$agent/host-stops" ] && listens; do
+    while [ "$remaining" -gt 0 ] && [ -e "$agent/host-stops" ] && listens && is_agent "$(recorded)"; do
+        kill_if_frozen
         remaining=$((remaining - 1))
         sleep 0.2
     done
@@ -58,13 +83,18 @@ hand_over() {
 }
 
 shut_down() {
-    hand_over
-    # With the agent running: it renews the lease during the shutdown checkpoint and reports the end of WAL.
-    stop_postgres
-    sleep 1
-    stop_agent
+    kill_if_frozen
+    if [ -n "$(agents)" ]; then
+        hand_over
+        # With the agent running: it renews the lease during the shutdown checkpoint and reports the end of WAL.
+        stop_postgres
+        sleep 1
+        stop_agent
+    fi
     # The agent may have started it again.
     stop_postgres
+    # Next, systemd ends the watchdog process and sends SIGCONT to all. What is left may be frozen by then.
+    kill_postgres
 }
 
 # PostgreSQL is stopped only when the host goes down. $MAINPID is unset when the agent has exited by itself.

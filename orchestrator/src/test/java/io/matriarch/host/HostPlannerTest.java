@@ -37,6 +37,7 @@ final class HostPlannerTest {
                         "create /var/lib/matriarch, owned by postgres",
                         "write /etc/systemd/system/matriarch-agent@.service",
                         "write /etc/sudoers.d/matriarch-agent-pg-1",
+                        "write /etc/systemd/system/matriarch-shutdown@.service",
                         "enable matriarch-agent@pg-1.service");
         assertThat(plan.findings()).isEmpty();
     }

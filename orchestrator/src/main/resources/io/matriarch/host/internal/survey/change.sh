@@ -98,6 +98,8 @@ note_etcd_has_run() {
 enable_unit() {
     systemctl daemon-reload
     systemctl enable --quiet "$1"
+    # An agent may already run outside its unit.
+    case $1 in matriarch-agent@*) systemctl start --no-block "matriarch-shutdown@${1#*@}" ;; esac
 }
 
 # Does not wait: a member of etcd is ready only when a majority has started.
