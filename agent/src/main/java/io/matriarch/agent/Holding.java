@@ -149,16 +149,13 @@ record Holding(
     }
 
     /** A keepalive never shortens authority. */
-    Holding renewed(long until) {
+    Holding renewed(long until, long calledNotBefore) {
         var later = confirmed && untilNanos - until > 0 ? untilNanos : until;
         return new Holding(
                 handle,
                 unanswered,
                 true,
-                later,
-                graceNanos,
-                call,
-                calledNanos,
+                later, graceNanos, call, calledNanos - calledNotBefore < 0 ? calledNotBefore : calledNanos,
                 acquireNotBefore,
                 releaseNotBefore,
                 recordNotBefore,

@@ -250,4 +250,12 @@ class WriteDeadlineTest {
         assertThat(world.runs(ofSeconds(2)).report().onlyMember()).isEmpty();
         assertThat(world.vigil).isInstanceOf(Vigil.Guard.class);
     }
+
+@Test
+void anEtcdThatIsSlowerThanTheRenewalsStillRecordsTheStandbys() {
+var world = primary();
+world.etcdMillis = 1_100;
+assertRunsOn(world.runs(ofSeconds(5)).told(leadCounting(1, STANDBY)).runs(ofSeconds(20)));
+assertThat(world.waitsFor()).isEqualTo(STANDBY);
+}
 }

@@ -73,7 +73,6 @@ hand_over() {
     [ ! -e "$data/standby.signal" ] && touch "$agent/host-stops" || return 0
     remaining=1050
     while [ "$remaining" -gt 0 ] && [ -e "$agent/host-stops" ] && listens && is_agent "$(recorded)"; do
-        kill_if_frozen
         remaining=$((remaining - 1))
         sleep 0.2
     done
