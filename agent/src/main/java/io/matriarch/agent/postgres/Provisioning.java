@@ -137,7 +137,7 @@ final class Provisioning {
         // A rollback empties members that stay synchronous. Only a copy of the primary is sure to have every commit.
         var needsEveryCommit = replacement.keepsRolledBackData();
         if (needsEveryCommit) {
-            LOG.info("cloning the leader {}, because a major upgrade was rolled back", leader.instance());
+            LOG.info("cloning the upstream {}, because a major upgrade was rolled back", leader.instance());
         }
         var source = needsEveryCommit ? leader : preferred;
         Sql.Answer<Fitness.Past> answer;
