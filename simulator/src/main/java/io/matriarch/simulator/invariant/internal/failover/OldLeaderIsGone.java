@@ -46,7 +46,8 @@ import java.util.TreeSet;
  *       start again.
  * </ul>
  * Whose standbys have pledged is replaced whether it lives or not ({@link TheMostAdvancedOfThePledgedLeads}); what counts then is when
- * they are asked to: not while the cluster is paused, nor, where the leader is out of reach, while one of them still receives WAL.
+ * they are asked to: not while the cluster is paused, nor, where the leader is out of reach, while one of them still receives WAL, unless
+ * its agent has not renewed the lease for {@code pg_rto} less a promotion.
  */
 public final class OldLeaderIsGone implements Checker {
 
@@ -132,7 +133,7 @@ public final class OldLeaderIsGone implements Checker {
     private void judge(long atNanos, String writer, RevocationStarted started) {
         var grounds = Grounds.of(started.evidence());
         judgePause(atNanos, started.from(), grounds);
-        if (grounds.unreachable() && !grounds.ordered() && !decisions.isUntimely(atNanos)) {
+        if (grounds.unreachable() && !grounds.ordered() && !decisions.isUntimely(atNanos) && !isAgentLongAbsent()) {
             whoSays(writer, started.from(), this::isServed)
                     .ifPresent(standby -> violated(
                             atNanos,
@@ -177,7 +178,16 @@ public final class OldLeaderIsGone implements Checker {
         }
     }
 
-    /** Parameters that were declared go round all the same. Agents are bound only by a pause in etcd ({@link io.matriarch.simulator.invariant.internal.journal.DecisionsReachTheJournal}). */
+    /** The orchestrator's clock runs up to a tenth fast while it follows a wall clock that was set. */
+private boolean isAgentLongAbsent() {
+var bounds = Bounds.of(scene.journal().orElseThrow().settings());
+var terms = Terms.of(bounds);
+var withoutKey = bounds.rto().minus(terms.promotion()).minus(terms.lease().ttl());
+var gone = scene.keyGoneNanos(decisions.certainNanos());
+return gone > 0 && decisions.lastNanos() - gone >= withoutKey.toNanos() * 9 / 10;
+}
+
+/** Parameters that were declared go round all the same. Agents are bound only by a pause in etcd ({@link io.matriarch.simulator.invariant.internal.journal.DecisionsReachTheJournal}). */
     private void judgePause(long atNanos, InstanceId from, Grounds grounds) {
         if (!grounds.ordered()
                 && !scene.forks().isByAgent()

@@ -1,5 +1,9 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
+import java.util.List;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.event.RevocationStarted;
 import static io.matriarch.simulator.invariant.Story.A;
 import static io.matriarch.simulator.invariant.Story.B;
 import static io.matriarch.simulator.invariant.Story.ORCHESTRATOR;
@@ -191,4 +195,15 @@ class OldLeaderIsGoneTest {
     private static Story handsOver(Story story) {
         return story.persists(new SwitchoverLeaderStopped(story.operation(), A, new Lsn(100), story.now()));
     }
+
+@Test
+void aStreamingStandbyIsDetachedOnlyLongAfterTheLeaseHasExpired() {
+detached(cutOff(), 60).violates(RULE, "still receives WAL");
+detached(cutOff().losesKey(A), 38).violates(RULE, "still receives WAL");
+detached(cutOff().losesKey(A), 40).keeps(RULE);
+}
+
+private static Story detached(Story story, int second) { story.at(second).hearsStreaming(B, 100, Duration.ofMillis(200)).at(second + 0.5);
+return story.persists(new RevocationStarted(story.operation(), new Epoch(2), A, StandbyRecord.settled(new Epoch(1), StandbySet.of(List.of(B))), 9, "no agent", story.now(), story.now(), List.of(unreachable(story)), story.now()));
+}
 }
