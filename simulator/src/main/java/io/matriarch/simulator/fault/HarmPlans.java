@@ -1,5 +1,6 @@
 package io.matriarch.simulator.fault;
 
+import java.util.stream.Stream;
 import io.matriarch.simulator.time.Chance;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,7 +9,7 @@ import java.util.List;
 /** Draws plans in which only Matriarch's own processes and etcd fail, so that no postmaster may end. */
 final class HarmPlans {
 
-    static final List<FaultKind> KINDS = List.of(
+    private static final List<FaultKind> SHORT = List.of(
             FaultKind.AGENT_FROZEN,
             FaultKind.AGENT_BROKEN,
             FaultKind.AGENT_KILLED,
@@ -16,7 +17,9 @@ final class HarmPlans {
             FaultKind.ETCD_QUORUM_LOST,
             FaultKind.CUT_FROM_ETCD);
 
-    /** By then the synchronous standbys of a new cluster are settled. */
+    static final List<FaultKind> KINDS = Stream.concat(SHORT.stream(), Stream.of(FaultKind.PAUSE, FaultKind.ORCHESTRATORS_DOWN, FaultKind.ORCHESTRATORS_FROZEN)).toList();
+
+/** By then the synchronous standbys of a new cluster are settled. */
     private static final Duration FROM = Duration.ofSeconds(5);
 
     private static final Duration LONGEST = Duration.ofSeconds(15);
@@ -26,11 +29,11 @@ final class HarmPlans {
     static List<PlannedFault> draw(Chance chance, Duration room, boolean quorum) {
         var draw = new Draw(chance.of("plan harm"), false, room);
         var at = draw.moment(FROM, FROM.plusSeconds(2));
-        var rest = room.minus(at);
+        var rest = room.minus(at); if (rest.compareTo(LONGEST) < 0) { return List.of(new PlannedFault(Duration.ZERO, room, new Fault.AgentFrozen(Target.LEADER))); }
         var orchestrators = draw.coin() ? new Fault.OrchestratorsDown() : new Fault.OrchestratorsFrozen();
         if (quorum && draw.index(3) == 0) {
             var agents = draw.coin() ? new Fault.AgentBroken(Target.ALL) : new Fault.AgentFrozen(Target.ALL);
-            return List.<Fault>of(orchestrators, agents, new Fault.EtcdFrozen()).stream()
+            return Stream.<Fault>of(orchestrators, agents, new Fault.EtcdFrozen())
                     .map(fault -> new PlannedFault(at, draw.moment(rest.dividedBy(2), rest), fault))
                     .toList();
         }
@@ -42,7 +45,7 @@ final class HarmPlans {
             faults.add(new PlannedFault(at, draw.moment(FROM, rest), orchestrators));
         }
         for (var left = 1 + draw.index(3); left > 0; left--) {
-            var kind = KINDS.get(draw.index(KINDS.size()));
+            var kind = SHORT.get(draw.index(SHORT.size()));
             var later = left == 1 ? Duration.ZERO : draw.moment(Duration.ZERO, LONGEST.minusSeconds(1));
             var most = LONGEST.minus(later);
             faults.add(new PlannedFault(

@@ -135,7 +135,7 @@ class PlanFileTest {
                         "x.json: profile: 'swarn': unknown profile; did you mean swarm?; use one of single-fault, pair,"
                                 + " cascade, moments, swarm, calm, bootstrap, gray, quorum, quorum-cascade, quorum-moments,"
                                 + " quorum-swarm, busy, quorum-busy, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster,"
-                                + " no-orchestrator, no-orchestrator-cascade, hand-over, quorum-no-orchestrator, quorum-no-orchestrator-cascade, quorum-hand-over, storage, async-storage, operations, async-operations, sites, quorum-sites, operator, quorum-operator, zone-loss, zone-loss-no-orchestrator, zone-cascade,"
+                                + " no-orchestrator, no-orchestrator-cascade, hand-over, quorum-no-orchestrator, quorum-no-orchestrator-cascade, quorum-hand-over, storage, async-storage, operations, async-operations, sites, quorum-sites, operator, quorum-operator, harm, quorum-harm, zone-loss, zone-loss-no-orchestrator, zone-cascade,"
                                 + " sync-single-fault, sync-cascade, sync-moments, sync-swarm, sync-no-orchestrator, sync-no-orchestrator-cascade, sync-operations,"
                                 + " postgres, node, network, etcd, orchestrator, commands, or the name of a fault",
                         "x.json: seed: '1.5': expected an integer",

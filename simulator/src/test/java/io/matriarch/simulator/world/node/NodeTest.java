@@ -57,23 +57,23 @@ class NodeTest {
     }
 
     @Test
-    void aPrimaryIsKilledWhenItsAuthorityHasRunOut() {
+    void aPrimaryIsFrozenWhenItsAuthorityHasRunOut() {
         world.leading();
         cutFromEtcd();
         var cut = world.time.nowNanos();
         world.runs(TTL);
 
         assertThat(world.postgres.isWritable()).isFalse();
-        assertThat(killAfter(cut)).isLessThanOrEqualTo(TTL.minus(MARGIN));
+        assertThat(fencedAfter(cut)).isLessThanOrEqualTo(TTL.minus(MARGIN));
     }
 
     @Test
-    void theDeadmanKillsAPrimaryWhoseAgentIsFrozenAndAThawedOneBeginsAnew() {
+    void theDeadmanFreezesAPrimaryWhoseAgentIsFrozenUntilThatWakes() {
         world.leading();
         world.node.freezeAgent(true);
         var frozen = world.time.nowNanos();
         world.runs(TTL);
-        assertThat(killAfter(frozen)).isLessThan(TTL.minus(MARGIN).plusMillis(100));
+        assertThat(fencedAfter(frozen)).isLessThan(TTL.minus(MARGIN).plusMillis(100));
         assertThat(world.postgres.isWritable()).isFalse();
 
         world.node.freezeAgent(false);
@@ -82,12 +82,12 @@ class NodeTest {
     }
 
     @Test
-    void theDeadmanKillsAPrimaryWhoseAgentIsGone() {
+    void theDeadmanFreezesAPrimaryWhoseAgentIsGone() {
         world.leading();
         world.node.killAgent();
         var killed = world.time.nowNanos();
         world.runs(TTL);
-        assertThat(killAfter(killed)).isLessThan(TTL.minus(MARGIN).plusMillis(100));
+        assertThat(fencedAfter(killed)).isLessThan(TTL.minus(MARGIN).plusMillis(100));
         assertThat(world.postgres.isWritable()).isFalse();
     }
 
@@ -119,7 +119,7 @@ class NodeTest {
     }
 
     @Test
-    void theSuccessorOfAnAgentThatDiedWithItsDeadmanHasASecondToProveItsLease() {
+    void theSuccessorOfAnAgentThatDiedWithItsDeadmanHasThePrimaryFrozen() {
         world.leading();
         cutFromEtcd();
         world.node.killAgent();
@@ -127,7 +127,7 @@ class NodeTest {
         var killed = world.time.nowNanos();
         world.attached();
         world.runs(Duration.ofSeconds(2));
-        assertThat(killAfter(killed)).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(3));
+        assertThat(fencedAfter(killed)).isLessThan(Duration.ofSeconds(3));
         assertThat(world.postgres.isWritable()).isFalse();
     }
 
@@ -172,7 +172,7 @@ class NodeTest {
         world.node.stall(false);
         assertThat(world.postgres.isWritable()).isTrue();
         world.runs(Duration.ofSeconds(3));
-        assertThat(killAfter(stalled))
+        assertThat(fencedAfter(stalled))
                 .isBetween(TTL.multipliedBy(2), TTL.multipliedBy(2).plusMillis(1_500));
     }
 
@@ -189,7 +189,7 @@ class NodeTest {
 
         world.runs(TTL);
         assertThat(world.postgres.isWritable()).isFalse();
-        assertThat(killAfter(cut)).isGreaterThan(TTL);
+        assertThat(fencedAfter(cut)).isGreaterThan(TTL);
     }
 
     @Test
@@ -201,7 +201,7 @@ class NodeTest {
         var cut = world.time.nowNanos();
         world.runs(TTL.multipliedBy(2));
 
-        assertThat(killAfter(cut)).isLessThan(TTL);
+        assertThat(fencedAfter(cut)).isLessThan(TTL);
     }
 
     @Test
@@ -268,8 +268,8 @@ class NodeTest {
         }
     }
 
-    private Duration killAfter(long since) {
-        return Duration.ofNanos(world.when(since, happening -> happening instanceof Happening.KillOrdered) - since);
+    private Duration fencedAfter(long since) {
+        return Duration.ofNanos(world.when(since, happening -> happening instanceof Happening.CeasedToBeWritable) - since);
     }
 
     private long kills(long since) {
