@@ -68,7 +68,7 @@ final class FencingMutants {
                         "the watchdog process is told when the write deadline is extended, but not when it is shortened",
                         drawn("machine-stalled"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        replaceCall("agent.Turn#end", "java.util.Optional#equals", HOOKS + "isNoLater")),
+                        replaceCall("agent.Turn#end", "java.util.Optional#equals", HOOKS + "isNoLater"), skipCall("agent.Turn#deadlinePassed", "agent.Turn#restartDeadline")),
                 mutant(
                         "killed-for-a-switchover",
                         "a healthy primary is killed as soon as a switchover starts",
@@ -202,7 +202,7 @@ final class FencingMutants {
                 mutant(
                         "silence-of-etcd-is-a-no",
                         "a single keepalive that timed out ends the lease",
-                        electionsOfEtcd(),
+                        strike(1, 5, 30, new Fault.CutFromEtcd(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         replaceCall(
                                 "agent.LeaseKeeping#answered",
@@ -235,20 +235,10 @@ final class FencingMutants {
                 .and(13, 16, 0, new Fault.Switchover());
     }
 
-    /** Each a pause in which a keepalive can go unanswered. */
-    private static Exposure electionsOfEtcd() {
-        return strike(1, 5, 0, new Fault.EtcdLeaderChanged())
-                .and(6, 10, 0, new Fault.EtcdLeaderChanged())
-                .and(11, 15, 0, new Fault.EtcdLeaderChanged())
-                .and(16, 20, 0, new Fault.EtcdLeaderChanged())
-                .and(21, 25, 0, new Fault.EtcdLeaderChanged());
-    }
-
     /** It is to lead in the first epoch as far as it knows, reaches etcd again, and the leader of the second has just died. */
     private static Exposure anOldLeaderThatNobodyCanTell() {
         return strike(0.5, 1, 44, new Fault.CutFromOrchestrators(Target.LEADER))
-                .and(1.1, 1.5, 18, new Fault.CutFromEtcd(Target.LEADER))
-                .and(21, 26, 20, new Fault.HostCrashed(Target.LEADER));
+                .and(1.1, 1.5, 24, new Fault.CutFromEtcd(Target.LEADER)).and(27, 30, 20, new Fault.HostCrashed(Target.LEADER));
     }
 
     private static Mutant mutant(

@@ -48,7 +48,7 @@ final class WatchdogMutants {
     }
 
     private static List<Mutant> ofWaivers() {
-        var allStall = inQuorumMode(strike(5, 5, 25, new Fault.AgentFrozen(Target.ALL)).and(5, 5, 39, new Fault.OrchestratorsDown()).and(5, 5, 54, new Fault.EtcdFrozen()));
+        var allStall = inQuorumMode(strike(5, 5, 10, new Fault.AgentFrozen(Target.ALL)).and(5, 5, 39, new Fault.OrchestratorsDown()).and(5, 5, 54, new Fault.EtcdFrozen()));
         return List.of(
                 mutant("deadline-never-waived", "a primary in quorum mode does not outlive its agent", allStall, HARM, alwaysReturn(DEADLINE + "waiver", Constants.EMPTY)),
                 mutant("no-heartbeat-after-waking", "an agent that wakes freezes its primary before it has tried a heartbeat write", allStall, HARM, skipCall("agent.Singing#discardPause", DEADLINE + "agentWoke")),
