@@ -41,11 +41,11 @@ final class Counting {
      * @param waitsFor synchronous_standby_names
      * @param first whether commits may have waited for nobody until now; otherwise a standby first needs a {@link CheckpointerProof}
      */
-    Counted by(String waitsFor, boolean first, ServerSettings settings) {
+    Counted by(String waitsFor, boolean first, Supplier<ServerSettings> settings) {
         var waited = false;
         try {
             waited = !installation.waitsFor().equals(Configuration.NOBODY);
-            installation.configure(settings, installation.configuredRole(), waitsFor);
+            installation.waitFor(waitsFor, settings);
         } catch (IOException e) {
             return failed("cannot write the PostgreSQL configuration: " + e.getMessage());
         }

@@ -29,10 +29,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A server's directories and configuration files on the disk. */
+/**
+ * A server's directories and configuration files on the disk. On a primary {@link #waitFor} runs beside a reconfiguration, so the methods that
+ * those two call to write files are synchronized.
+ */
 final class Installation {
 
     private static final Logger LOG = LoggerFactory.getLogger(Installation.class);
@@ -148,7 +152,7 @@ final class Installation {
     }
 
     /** The issued certificate, and the roots that other members are verified with. */
-    void installCertificate(ServerSettings settings) throws IOException {
+    synchronized void installCertificate(ServerSettings settings) throws IOException {
         directories();
         new ServerTls(settings, home.secrets()).write(files);
     }
@@ -173,6 +177,16 @@ final class Installation {
     /** The same, and says for whom commits wait. */
     void configure(ServerSettings settings, StartAs role, String waitsFor) throws IOException {
         configure(settings, role, waitsFor, isDelayed());
+    }
+
+    /** Changes synchronous_standby_names. The settings are read under the lock, so that newer ones are never overwritten. */
+    synchronized void waitFor(String waitsFor, Supplier<ServerSettings> settings) throws IOException {
+        configure(settings.get(), configuredRole(), waitsFor);
+    }
+
+    /** Changes the settings, and keeps the role and synchronous_standby_names. */
+    synchronized void reconfigure(ServerSettings settings) throws IOException {
+        configure(settings, configuredRole(), waitsFor());
     }
 
     /** Until it next begins to stream. */
@@ -269,7 +283,7 @@ final class Installation {
     }
 
     /** Writes who may connect, for what the server is now; returns whether that is something else than before. */
-    boolean refreshAccess(ServerSettings settings) throws IOException {
+    synchronized boolean refreshAccess(ServerSettings settings) throws IOException {
         var wanted = hostBased(AccessRules.of(settings, account.name(), !isStandby()), settings);
         var changes = !Files.readString(access()).equals(wanted);
         if (changes) {
@@ -279,7 +293,7 @@ final class Installation {
     }
 
     /** Writes only what the cluster itself needs: with a rule that it does not understand no server starts. */
-    void discardDeclaredAccess(ServerSettings settings) throws IOException {
+    synchronized void discardDeclaredAccess(ServerSettings settings) throws IOException {
         var rules = AccessRules.of(settings, account.name(), !isStandby());
         files.write(access(), hostBased(rules.withoutDeclared(), settings));
     }

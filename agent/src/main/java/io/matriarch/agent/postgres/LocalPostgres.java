@@ -169,7 +169,7 @@ public final class LocalPostgres implements PostgresServer {
         files = new ServerFiles(account);
         quarantineDue = waiting.deadline(Quarantine.AGE_STEP);
         commands = new ProgramRunner(account, home.directory());
-        working = new Sql(() -> superuser(), ticker);
+        working = new Sql(() -> superuser().forCatalogWork(), ticker);
         catalog = new CatalogWork(clock);
         differences = new DriftWatch(working, this::insideOf, ticker);
         guard = new CatalogGuard(home, working, commands, files, ticker, catalog);
@@ -466,7 +466,7 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public Counted count(Epoch epoch, StandbySet standbys, boolean first) {
         return new Counting(installation, postmaster, waiting, this::newConnection)
-                .by(Configuration.waitingFor(epoch, standbys), first, settings);
+                .by(Configuration.waitingFor(epoch, standbys), first, () -> settings);
     }
 
     private Sql newConnection() {
@@ -777,7 +777,7 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     private Sql insideOf(DatabaseName database) {
-        return new Sql(() -> Sql.Target.inside(home, settings, database.value()), ticker);
+        return new Sql(() -> Sql.Target.inside(home, settings, database.value()).forCatalogWork(), ticker);
     }
 
     @Override
@@ -820,7 +820,7 @@ public final class LocalPostgres implements PostgresServer {
             settings = fresh;
             if (inspect() instanceof DataDirectory.Present) {
                 parameters.primaryHas(inspection.control().settings());
-                installation.configure(fresh, installation.configuredRole(), installation.waitsFor());
+                installation.reconfigure(fresh);
                 // Nothing else is done before a configuration is taken over, so a wrong rule may not hold it up.
                 if (access().check(fresh) instanceof Outcome.Failed wrong) {
                     LOG.warn("{}", wrong.why());

@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.inventory.Inventories;
 import io.matriarch.protocol.agent.ContentsReport;
 import io.matriarch.protocol.agent.ParameterReport;
@@ -165,6 +166,32 @@ class CatalogOrdersIT {
             Herd.assertDone(primary.apply(ClusterSettings.defaults(), List.of()));
 
             assertThat(primary.query(ROLE)).startsWith("f");
+        }
+    }
+
+    @Test
+    void catalogWorkGivesWayToTheLocksOfUsersAndSaysSo() throws SQLException {
+        try (var herd = herd(1, "pg_users: [{ name: gone, state: absent }]", "pg_databases: [{ name: shop }]")) {
+            var primary = herd.member(1);
+            var declared = primary.settings().cluster();
+            primary.executeIn("shop", "CREATE ROLE gone", "CREATE TABLE t ()", "ALTER TABLE t OWNER TO gone");
+            try (var user = primary.connect("shop", "postgres", Herd.SUPERUSER_PASSWORD.value())) {
+                Sql.values(user, "BEGIN; TABLE t");
+                assertThat(primary.apply(declared, primary.drops(declared)))
+                        .isEqualTo(new Outcome.Failed("role gone: a statement in database shop timed out waiting"
+                                + " for a lock that another transaction holds; see pg_locks"));
+
+                // As in a VACUUM FULL by the database's owner.
+                Sql.values(user, "LOCK pg_class");
+                assertThat(primary.server().converge())
+                        .isEqualTo(new Outcome.Failed("role gone: another transaction locks database shop"
+                                + " or one of its catalogs; see pg_locks (55P03)"));
+                assertThat(primary.query("SELECT count(*) FROM pg_locks WHERE NOT granted"))
+                        .isEqualTo("0");
+                Sql.values(user, "ROLLBACK");
+            }
+            Herd.assertDone(primary.server().converge());
+            assertThat(primary.drops(declared)).isEmpty();
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class ConfiguredPrograms {
 
     private static final String COMMANDS = """
-            SELECT name, setting FROM pg_catalog.pg_settings WHERE name IN
+            SELECT name, setting FROM pg_catalog.pg_show_all_settings() WHERE name IN
             ('archive_command', 'archive_cleanup_command', 'recovery_end_command', 'restore_command', 'ssl_passphrase_command') ORDER BY name""";
 
     /** The first word after any assignments, unless the shell would expand it. */

@@ -41,10 +41,11 @@ public final class CatalogGuard {
             SELECT 'the database template1 is missing; pg_rewind, pg_upgrade and CREATE DATABASE need it'
             WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = 'template1')""";
 
-    /** Database 0 stands for shared catalogs. A lock that is only requested blocks a login too. */
+    /** Database 0 stands for shared catalogs. A lock that is only requested blocks a login too. One on a system view (OID above 10000) does not. */
     public static final String WITH_LOCKED_CATALOG = """
             SELECT DISTINCT d.datname FROM pg_locks l JOIN pg_database d ON l.database IN (0, d.oid)
-            WHERE l.locktype = 'relation' AND l.relation < 16384 AND l.mode = 'AccessExclusiveLock'""";
+            WHERE l.mode = 'AccessExclusiveLock' AND (l.locktype = 'relation' AND l.relation < 10000
+               OR l.locktype = 'object' AND l.classid = d.tableoid AND l.objid = d.oid)""";
 
     /** Not authorized, insufficient privilege, no such database, database closed. */
     private static final List<String> LOCKED_OUT = List.of("28000", "28P01", "42501", "3D000", "55000");

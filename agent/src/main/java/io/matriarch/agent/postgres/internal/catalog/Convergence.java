@@ -65,7 +65,7 @@ public final class Convergence {
             return outcome(answer, true);
         }
         var failures = new ArrayList<>(failed);
-        failures.addAll(work.carryOut(maintenance, connections, settings));
+        failures.addAll(work.carryOut(maintenance, this::sessionIn, settings));
         var exporter = maintenance.ask(
                 PATIENCE, connection -> SqlStep.execute(connection, forExporter(connection, settings), done::add));
         work.converged(settings, done);
@@ -74,6 +74,16 @@ public final class Convergence {
         }
         more.stream().filter(failure -> !failures.contains(failure)).forEach(failures::add);
         return outcome(new Sql.Answer.Value<List<Shortfall>>(failures), true);
+    }
+
+    /** No timeout ends a login that waits for a lock, so each attempt would leave a backend behind. */
+    private Sql sessionIn(DatabaseName database) {
+        var locked = maintenance.ask(PATIENCE, connection -> Sql.values(connection, CatalogGuard.WITH_LOCKED_CATALOG));
+        var session = connections.apply(database);
+        return locked.toOptional().orElse(List.of()).contains(database.value())
+                ? session.blocked("another transaction locks database %s or one of its catalogs; see pg_locks"
+                        .formatted(database))
+                : session;
     }
 
     /** Of a standby: slots. All else comes with the WAL. */

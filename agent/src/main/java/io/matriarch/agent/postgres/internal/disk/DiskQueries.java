@@ -12,7 +12,7 @@ final class DiskQueries {
     private static final String WAL = """
             SELECT e.lsn - '0/0' - (('x' || left(o.name, 8))::bit(32)::bigint << 32)
                        - ('x' || right(o.name, 8))::bit(32)::bigint * e.segment AS bytes,
-                   e.segment, (SELECT sourcefile LIKE '%.auto.conf' FROM pg_settings WHERE name = 'max_slot_wal_keep_size') AS altered,
+                   e.segment, (SELECT sourcefile LIKE '%.auto.conf' FROM pg_show_all_settings() WHERE name = 'max_slot_wal_keep_size') AS altered,
                    pg_size_bytes(current_setting('wal_keep_size')) AS keep,
                    e.segment * (SELECT count(*) FROM pg_ls_dir('pg_wal/archive_status') name WHERE substr(name, 25) = '.ready') AS unarchived,
                    s.slot_name, e.lsn - s.restart_lsn AS retained, s.active,

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PendingParameters {
 
+    /** Not the view pg_settings: every role may lock that, and the standbys replay the lock. */
     private static final String QUERY =
-            "SELECT name, current_setting(name) FROM pg_catalog.pg_settings" + " WHERE pending_restart";
+            "SELECT name, current_setting(name) FROM pg_catalog.pg_show_all_settings() WHERE pending_restart";
 
     private volatile @Nullable Known known;
 

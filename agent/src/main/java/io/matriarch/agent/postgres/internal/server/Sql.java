@@ -48,6 +48,8 @@ public final class Sql implements AutoCloseable {
     /** SQLSTATEs of a login to a database that does not exist, or does not allow connections. */
     private static final List<String> NO_DATABASE = List.of("3D000", "55000");
 
+    static final String LOCK_NOT_AVAILABLE = "55P03";
+
     private static final String TEMPLATE = "template1";
 
     /** From which all others are made. */
@@ -95,12 +97,22 @@ public final class Sql implements AutoCloseable {
             settings.cluster()
                     .databases()
                     .forEach(spec -> fallbacks.add(spec.name().value()));
-            return local(home, settings, MAINTENANCE.value(), SuperuserSession.CATALOG_ONLY, fallbacks);
+            return local(
+                    home,
+                    settings,
+                    MAINTENANCE.value(),
+                    SuperuserSession.CATALOG_ONLY + SuperuserSession.ENDS_WITH_CLIENT,
+                    fallbacks);
         }
 
         /** The same into a database, for its catalog. */
         public static Target catalogOf(Home home, ServerSettings settings, String database) {
-            return local(home, settings, database, SuperuserSession.CATALOG_ONLY, List.of());
+            return local(
+                    home,
+                    settings,
+                    database,
+                    SuperuserSession.CATALOG_ONLY + SuperuserSession.ENDS_WITH_CLIENT,
+                    List.of());
         }
 
         /** The same, where {@link SuperuserSession#USE_DATABASE_SEARCH_PATH} works and DDL fires event triggers. */
@@ -133,11 +145,17 @@ public final class Sql implements AutoCloseable {
                     settings.cluster().inside().replicationRole().value(),
                     settings.replicationPassword(),
                     Optional.empty(),
-                    AgentSession.OPTIONS + SuperuserSession.CATALOG_ONLY,
+                    AgentSession.OPTIONS + SuperuserSession.CATALOG_ONLY + SuperuserSession.ENDS_WITH_CLIENT,
                     new ServerTls(settings, home.secrets()).towards(member),
                     false,
                     Optional.empty(),
                     List.of());
+        }
+
+        /** The same with {@link SuperuserSession#CATALOG_WORK}. */
+        public Target forCatalogWork() {
+            var all = options + SuperuserSession.CATALOG_WORK;
+            return new Target(address, port, database, user, password, from, all, tls, replication, socket, fallbacks);
         }
 
         private static Target local(
@@ -386,6 +404,12 @@ public final class Sql implements AutoCloseable {
         return message == null
                 ? e.getClass().getSimpleName()
                 : message.lines().findFirst().orElse("");
+    }
+
+    /** Has the first question of a new session fail, without the login that would wait for a lock. */
+    public Sql blocked(String why) {
+        attempt = CompletableFuture.failedFuture(new SQLException(why, LOCK_NOT_AVAILABLE));
+        return this;
     }
 
     /** Another server is about to be started: the connection to the last one is of no use. */

@@ -53,7 +53,11 @@ public record SqlStep(String object, String statement) {
                 if (connection.isClosed()) {
                     throw e;
                 }
-                failures.add(new Shortfall(step.object() + ": " + Sql.firstLine(e), step.wantsSoftware(e)));
+                var why = Sql.LOCK_NOT_AVAILABLE.equals(e.getSQLState())
+                        ? "a statement in database %s timed out waiting for a lock that another transaction holds; see pg_locks"
+                                .formatted(connection.getCatalog())
+                        : Sql.firstLine(e);
+                failures.add(new Shortfall(step.object() + ": " + why, step.wantsSoftware(e)));
             }
         }
         return failures;

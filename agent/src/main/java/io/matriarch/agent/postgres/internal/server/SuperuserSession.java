@@ -21,6 +21,16 @@ public final class SuperuserSession {
     /** For sessions that run no SQL of users. */
     public static final String CATALOG_ONLY = " -c search_path=pg_catalog";
 
+    /** Without it a backend that waits for a lock keeps its connection slot after the agent has hung up. */
+    static final String ENDS_WITH_CLIENT = " -c client_connection_check_interval=1s";
+
+    /**
+     * A table's readers queue behind DDL that waits for its lock. An autovacuum in the way is canceled after deadlock_timeout, which therefore
+     * has to be shorter. A baseline or CREATE DATABASE that outlasts the agent's timeout runs to its end.
+     */
+    static final String CATALOG_WORK =
+            " -c lock_timeout=1s -c deadlock_timeout=200ms -c client_connection_check_interval=0";
+
     private static final int FIRST_WITH_TRANSACTION_TIMEOUT = 17;
 
     public static final String NO_LOGIN_TRIGGERS = " -c event_triggers=off";

@@ -60,8 +60,8 @@ public record UpgradeSettings(Map<String, String> running, Map<String, String> c
             "timezone_abbreviations");
 
     private static final String RUNNING = """
-            SELECT name, setting FROM pg_catalog.pg_settings
-            UNION ALL SELECT 'wal_segment_mb', (setting::bigint >> 20)::text FROM pg_catalog.pg_settings WHERE name = 'wal_segment_size'
+            SELECT name, setting FROM pg_catalog.pg_show_all_settings()
+            UNION ALL SELECT 'wal_segment_mb', (setting::bigint >> 20)::text FROM pg_catalog.pg_show_all_settings() WHERE name = 'wal_segment_size'
             UNION ALL SELECT one.* FROM pg_catalog.pg_database, LATERAL (VALUES
                 ('encoding', pg_catalog.pg_encoding_to_char(encoding)::text), ('collate', datcollate::text), ('ctype', datctype::text)) one
             WHERE datname = 'template0'""";

@@ -1,0 +1,85 @@
+package io.matriarch.agent.postgres;
+
+import static io.matriarch.agent.postgres.Herd.assertDone;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.testing.Eventually;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The agent's duties on real servers, beside the locks of other sessions and its own work on the catalog. */
+class UserLocksIT {
+
+    private static final String LOCKABLE_BY_ALL = """
+            SELECT string_agg(oid::regclass::text, ', ') FROM pg_class
+            WHERE has_table_privilege('public', oid, 'UPDATE, DELETE, TRUNCATE')""";
+
+    @Test
+    void noDutyWaitsForARelationThatEveryRoleMayLock() throws SQLException {
+        try (var herd = Herd.streaming(2);
+                var user = herd.member(1).superuser()) {
+            var primary = herd.member(1);
+            var standby = herd.member(2);
+            assertThat(primary.query(LOCKABLE_BY_ALL)).isEqualTo("pg_settings");
+            Sql.values(user, "BEGIN; LOCK pg_settings");
+
+            assertDone(primary.server().converge());
+            assertDone(
+                    primary.server().count(Epoch.NONE, StandbySet.NONE, false).outcome());
+            assertDone(primary.server().commit());
+            assertThat(primary.report().state()).isEqualTo(ServerState.RUNNING);
+            herd.awaitStreaming(2, 1);
+            assertThat(standby.query("SELECT mode FROM pg_locks WHERE relation = 'pg_settings'::regclass"))
+                    .isEqualTo("AccessExclusiveLock");
+            assertDone(standby.server().detach());
+            assertThat(standby.report().state()).isEqualTo(ServerState.RUNNING);
+            assertDone(standby.server().promote(Herd.LIMIT));
+        }
+    }
+
+    @Test
+    void theBackendOfAPollThatHasTimedOutStopsWaiting() throws SQLException {
+        try (var herd = Herd.streaming(1);
+                var admin = herd.member(1).superuser()) {
+            var primary = herd.member(1);
+            Sql.values(admin, "BEGIN; LOCK pg_stat_wal_receiver");
+
+            assertThat(primary.server().observe(Duration.ofMillis(200)).position())
+                    .isEmpty();
+
+            Eventually.asserting(
+                    Herd.LIMIT,
+                    () -> assertThat(primary.query("SELECT count(*) FROM pg_locks WHERE NOT granted"))
+                            .isEqualTo("0"));
+        }
+    }
+
+    @Test
+    void aReconfigurationDoesNotUndoAChangeOfTheSynchronousSetBesideIt() {
+        try (var herd = Herd.of(2)) {
+            herd.bootstrap(1);
+            var primary = herd.member(1);
+            var other = StandbySet.of(List.of(herd.member(2).settings().instance()));
+            var changes = CompletableFuture.runAsync(() -> {
+                for (var round = 0; round < 20; round++) {
+                    var set = round % 2 == 0 ? other : StandbySet.NONE;
+                    assertDone(primary.server().count(Epoch.NONE, set, false).outcome());
+                    assertThat(primary.query("SHOW synchronous_standby_names"))
+                            .isEqualTo(Configuration.waitingFor(Epoch.NONE, set));
+                }
+            });
+            while (!changes.isDone()) {
+                assertDone(primary.server().reconfigure(primary.settings()));
+            }
+            changes.join();
+        }
+    }
+}
