@@ -198,7 +198,7 @@ final class Acknowledgements {
     /** One that is coming up hears nothing yet. Asked again and again in vain, it would be left waiting when it does. */
     private static void tell(Turn turn, StandbyRecord record) {
         var comesUp = turn.server.isUp() && turn.server.seen().state() == ServerState.STARTING;
-        if (!comesUp && turn.duty.isIdle() && turn.mayTry()) {
+        if (!comesUp && ServerTasks.mayCount(turn)) {
             var first = record.former().contains(StandbySet.NONE);
             turn.serve(new ServerWork.Count(record.epoch(), record.current(), first));
         }

@@ -52,6 +52,7 @@ public final class AgentDecider {
         if (turn.isPledged()) {
             converge(turn);
             if (!turn.config.keepsHandsOff()) {
+                Leading.pursueWhileConfiguring(turn);
                 WalIntegrity.watch(turn);
                 Archiving.pursue(turn);
             }

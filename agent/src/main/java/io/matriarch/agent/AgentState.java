@@ -300,30 +300,48 @@ public record AgentState(
      *
      * @param killNotBefore when a kill that failed may be tried again
      * @param reconfigure whether the server has yet to be told of a new configuration
+     * @param count a change of {@code synchronous_standby_names}, which may run beside the work of {@link #isOnlyConfiguring}
+     * @param countNotBefore when a primary may repeat such a change that has failed
      */
     record Duty(
-            Optional<Busy> busy, Optional<Busy> side, Optional<Long> kill, long killNotBefore, boolean reconfigure) {
+            Optional<Busy> busy,
+            Optional<Busy> side,
+            Optional<Long> kill,
+            long killNotBefore,
+            boolean reconfigure,
+            Optional<Busy> count,
+            long countNotBefore) {
 
         static Duty none(long now) {
-            return new Duty(Optional.empty(), Optional.empty(), Optional.empty(), now, false);
+            return new Duty(Optional.empty(), Optional.empty(), Optional.empty(), now, false, Optional.empty(), now);
         }
 
         Duty begin(long id, ServerWork work) {
             var begun = Optional.of(new Busy(id, work, Optional.empty()));
+            if (work instanceof ServerWork.Count) {
+                return counting(begun, countNotBefore);
+            }
             return work.runsBeside()
-                    ? new Duty(busy, begun, kill, killNotBefore, reconfigure)
-                    : new Duty(begun, side, kill, killNotBefore, reconfigure);
+                    ? new Duty(busy, begun, kill, killNotBefore, reconfigure, count, countNotBefore)
+                    : new Duty(begun, side, kill, killNotBefore, reconfigure, count, countNotBefore);
         }
 
         Duty progress(Progress progress) {
             var further = busy.map(b -> new Busy(b.id(), b.work(), Optional.of(progress)));
-            return new Duty(further, side, kill, killNotBefore, reconfigure);
+            return new Duty(further, side, kill, killNotBefore, reconfigure, count, countNotBefore);
+        }
+
+        Duty counting(Optional<Busy> next, long notBefore) {
+            return new Duty(busy, side, kill, killNotBefore, reconfigure, next, notBefore);
         }
 
         Duty end(ServerWork work) {
+            if (work instanceof ServerWork.Count) {
+                return counting(Optional.empty(), countNotBefore);
+            }
             return work.runsBeside()
-                    ? new Duty(busy, Optional.empty(), kill, killNotBefore, reconfigure)
-                    : new Duty(Optional.empty(), side, kill, killNotBefore, reconfigure);
+                    ? new Duty(busy, Optional.empty(), kill, killNotBefore, reconfigure, count, countNotBefore)
+                    : new Duty(Optional.empty(), side, kill, killNotBefore, reconfigure, count, countNotBefore);
         }
 
         /** What a leader was asked that may never answer is not waited for when another shall be followed. */
@@ -333,24 +351,37 @@ public record AgentState(
                     side.filter(b -> !(b.work() instanceof ServerWork.CheckFit)),
                     kill,
                     killNotBefore,
-                    reconfigure);
+                    reconfigure,
+                    count,
+                    countNotBefore);
         }
 
         Duty killing(long id) {
-            return new Duty(busy, side, Optional.of(id), killNotBefore, reconfigure);
+            return new Duty(busy, side, Optional.of(id), killNotBefore, reconfigure, count, countNotBefore);
         }
 
         Duty killed(long notBefore) {
-            return new Duty(busy, side, Optional.empty(), notBefore, reconfigure);
+            return new Duty(busy, side, Optional.empty(), notBefore, reconfigure, count, countNotBefore);
         }
 
         Duty withReconfigure(boolean wanted) {
-            return new Duty(busy, side, kill, killNotBefore, wanted);
+            return new Duty(busy, side, kill, killNotBefore, wanted, count, countNotBefore);
         }
 
         /** Whether the next work may begin. */
         boolean isIdle() {
-            return busy.isEmpty() && kill.isEmpty();
+            return busy.isEmpty() && kill.isEmpty() && count.isEmpty();
+        }
+
+        /** Such work leaves the server's role alone, and a user's lock or a baseline can make it take minutes. */
+        boolean isOnlyConfiguring() {
+            return (isAt(ServerWork.Converge.class) || isAt(ServerWork.Reconfigure.class))
+                    && kill.isEmpty()
+                    && count.isEmpty();
+        }
+
+        boolean mayCount() {
+            return isIdle() || isOnlyConfiguring();
         }
 
         boolean isStarting() {
@@ -368,6 +399,7 @@ public record AgentState(
         Optional<ServerWork> workOf(long id) {
             return busy.filter(b -> b.id() == id)
                     .or(() -> side.filter(b -> b.id() == id))
+                    .or(() -> count.filter(b -> b.id() == id))
                     .map(Busy::work);
         }
     }

@@ -48,6 +48,26 @@ final class Leading {
         }
     }
 
+    /** A running primary's leader key, its synchronous set and the {@link RpoGuard} do not wait for work on its catalog or configuration. */
+    static void pursueWhileConfiguring(Turn turn) {
+        if (!turn.duty.isOnlyConfiguring()
+                || !turn.server.isUp()
+                || !turn.server.seen().isWritable()
+                || !(turn.pledge.assignment().orElse(null) instanceof Lead goal)
+                || goal.upstream().isPresent()) {
+            return;
+        }
+        turn.clearObstacle();
+        if (turn.server.directory().isEmpty()) {
+            // A checkpoint has ended, and the data directory is inspected again only after this work.
+            if (turn.hasAuthorityFor(goal.epoch())) {
+                Acknowledgements.pursue(turn, goal);
+            }
+        } else if (!isOfAnotherTime(turn, goal)) {
+            pursue(turn, goal);
+        }
+    }
+
     /** Whether it is to lead with data that was restored, and has other data. */
     private static boolean isOfAnotherTime(Turn turn, Lead goal) {
         return goal.restored().isPresent()
@@ -115,6 +135,7 @@ final class Leading {
                 && !SyncPolicy.of(turn.config.settings()).strict();
         if (behind
                 && !mayGoOnAlone
+                && turn.duty.isIdle()
                 && turn.duty.side().isEmpty()
                 && RepairProgress.beginCheck(turn, CHECKPOINT_AGAIN)) {
             turn.serve(new ServerWork.Checkpoint());

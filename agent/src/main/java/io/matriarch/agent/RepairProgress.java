@@ -22,7 +22,7 @@ final class RepairProgress {
     /** How soon one that leads is asked again when it does not answer. */
     private static final Duration UNANSWERED = Duration.ofMillis(250);
 
-    private static final Duration COUNT_AGAIN = Duration.ofSeconds(1);
+    static final Duration COUNT_AGAIN = Duration.ofSeconds(1);
 
     /** A server that ran this long before it fell did not fall because of how it was started. */
     private static final Duration STABLE = Duration.ofSeconds(60);

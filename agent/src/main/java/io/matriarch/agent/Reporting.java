@@ -236,7 +236,8 @@ final class Reporting {
     private static AgentReport build(Turn turn) {
         var postgres = postgres(turn);
         var activity = turn.duty
-                .busy()
+                .count()
+                .or(turn.duty::busy)
                 .or(turn.duty::side)
                 .flatMap(Reporting::activity)
                 .or(() -> ofRepository(turn));

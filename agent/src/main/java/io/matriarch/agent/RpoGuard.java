@@ -82,7 +82,7 @@ final class RpoGuard {
         }
         var anyStandby = new StandbySet(1, standbys(turn));
         if (!turn.acknowledging.counts(Epoch.NONE, anyStandby)
-                && turn.duty.isIdle()
+                && turn.duty.mayCount()
                 && turn.isDue(turn.lag.holdNotBefore())) {
             turn.lag = turn.lag.holdAgain(turn.in(HOLD_AGAIN));
             turn.serve(new ServerWork.Count(Epoch.NONE, anyStandby, false));

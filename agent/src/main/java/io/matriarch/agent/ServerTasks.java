@@ -36,6 +36,12 @@ final class ServerTasks {
         turn.duty = turn.duty.withoutQuestion();
     }
 
+    /** Whether {@link ServerWork.Count} may begin. A primary's commits depend on it, so there the backoff of other work does not delay it. */
+    static boolean mayCount(Turn turn) {
+        return turn.duty.mayCount()
+                && ((turn.server.seen().isWritable() && turn.isDue(turn.duty.countNotBefore())) || turn.mayTry());
+    }
+
     static void requestReconfigure(Turn turn) {
         turn.duty = turn.duty.withReconfigure(true);
     }
@@ -125,6 +131,8 @@ final class ServerTasks {
         }
         if (work instanceof ServerWork.Reconfigure) {
             requestReconfigure(turn);
+        } else if (work instanceof ServerWork.Count) {
+            turn.duty = turn.duty.counting(Optional.empty(), turn.in(RepairProgress.COUNT_AGAIN));
         }
         ServerNews.failed(turn, work, reason(work, failure.get()));
         RepairProgress.failed(turn, work, failure.get(), outcome instanceof Outcome.TimedOut);

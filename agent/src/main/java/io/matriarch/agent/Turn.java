@@ -393,7 +393,8 @@ final class Turn {
 
     /** Begins a work; no other may be under way. */
     void serve(ServerWork work) {
-        if (!duty.isIdle() || (work.runsBeside() && duty.side().isPresent())) {
+        var mayBegin = work instanceof ServerWork.Count ? duty.mayCount() : duty.isIdle();
+        if (!mayBegin || (work.runsBeside() && duty.side().isPresent())) {
             throw new IllegalStateException(work + " while " + duty);
         }
         if (work.givesWrites() && !hasAuthorityFor(pledge.accepted())) {

@@ -115,6 +115,18 @@ class QuorumTest {
         assertThat(world.works()).startsWith("Record [%s, %s]".formatted(ONE, BOTH), "Count");
     }
 
+    @Test
+    void changesItsStandbysAndItsEpochDuringLongCatalogWork() {
+        var world = settledLeader(ONE).slow(ServerWork.Converge.class);
+        world.step(new Input.Supplied());
+        world.runs(Duration.ofSeconds(1)).told(leadCounting(2, BOTH)).runs(Duration.ofSeconds(1));
+        assertThat(world.waitsFor()).isEqualTo(BOTH);
+
+        world.told(leadCounting(3, BOTH)).runs(Duration.ofSeconds(1));
+        assertThat(world.state.acknowledging().counts(new Epoch(3), BOTH)).isTrue();
+        assertThat(world.state.duty().isAt(ServerWork.Converge.class)).isTrue();
+    }
+
     /** It shall wait for nobody any more, and that was decided before another took over. */
     @Test
     void stopsWhenItFindsTheStandbysOfALaterLeaderOnRecord() {

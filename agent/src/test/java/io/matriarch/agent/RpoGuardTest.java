@@ -111,8 +111,33 @@ class RpoGuardTest {
         assertThat(world.runs(Duration.ofSeconds(1)).lagOnRecord).isFalse();
     }
 
+    @Test
+    void commitsAreHeldAndReleasedDuringLongWorkOnTheCatalogOrTheConfiguration() {
+        for (var work : List.of(ServerWork.Converge.class, ServerWork.Reconfigure.class)) {
+            var world = primary().slow(work);
+            world.step(new Input.Supplied());
+
+            catchesUp(held(world.runs(Duration.ofSeconds(1))));
+
+            assertThat(world.runs(Duration.ofSeconds(1)).waitsFor()).isEqualTo(StandbySet.NONE);
+        }
+    }
+
+    @Test
+    void commitsAreReleasedDuringTheBackoffOfFailedCatalogWork() {
+        var world = primary().fails(ServerWork.Converge.class);
+        world.step(new Input.Supplied());
+
+        catchesUp(held(world.runs(Duration.ofMinutes(1))));
+
+        assertThat(world.runs(Duration.ofMillis(500)).waitsFor()).isEqualTo(StandbySet.NONE);
+    }
+
     private static AgentWorld held() {
-        var world = primary();
+        return held(primary());
+    }
+
+    private static AgentWorld held(AgentWorld world) {
         world.etcdAnswers = false;
         writes(world, RPO);
         assertThat(world.runs(Duration.ofSeconds(1)).waitsFor().isEmpty()).isFalse();
