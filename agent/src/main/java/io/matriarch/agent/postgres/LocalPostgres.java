@@ -582,6 +582,20 @@ public final class LocalPostgres implements PostgresServer {
         var answer = observing.ask(patience, look::at);
         if (answer instanceof Sql.Answer.Value<PostgresReport>(var said)) {
             answered = true;
+try { return completed(said, patience); } catch (RuntimeException bug) {
+if (!said.isWritable()) { throw bug; }
+// The pg_rpo guard and the synchronous set need only the server's own answer. The handler shows a warning.
+Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), bug);
+return said;
+}
+        }
+        if (postmaster.running().isEmpty()) {
+            return observeEnded(patience);
+        }
+        return log.explaining(Observation.silent(answer, answered, installation.role()));
+    }
+
+private PostgresReport completed(PostgresReport said, Duration patience) {
             if (!handsOff) {
                 takeBackAlterations();
                 expireQuarantine();
@@ -598,12 +612,7 @@ public final class LocalPostgres implements PostgresServer {
                                     ? made.with(catalog.report(differences.differences()))
                                     : confirmingPasswords(made)),
                     installation.alterations()));
-        }
-        if (postmaster.running().isEmpty()) {
-            return observeEnded(patience);
-        }
-        return log.explaining(Observation.silent(answer, answered, installation.role()));
-    }
+}
 
     @Override
     public void handsOff(boolean on) {
