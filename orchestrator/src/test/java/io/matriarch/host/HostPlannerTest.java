@@ -130,8 +130,11 @@ final class HostPlannerTest {
         assertThat(plan(ready(host)).steps())
                 .singleElement()
                 .satisfies(step -> assertThat(step.arguments().getLast())
-                        .isEqualTo("postgres ALL=(root) NOPASSWD: /usr/sbin/ip -o address show *,"
-                                + " /usr/sbin/ip address replace 10.0.0.9/24 dev *, /usr/sbin/ip address del 10.0.0.9/24 dev *,"
+                        .isEqualTo("Cmnd_Alias MATRIARCH_VIP_PG_1 = /usr/sbin/ip address replace 10.0.0.9/24 dev *\n"
+                                + "Defaults!MATRIARCH_VIP_PG_1 !syslog, !pam_session\n"
+                                + "Defaults:postgres !fqdn\n"
+                                + "postgres ALL=(root) NOPASSWD: /usr/sbin/ip -o address show *,"
+                                + " MATRIARCH_VIP_PG_1, /usr/sbin/ip address del 10.0.0.9/24 dev *,"
                                 + " /usr/bin/arping -U -c 2 -w 2 -I * 10.0.0.9\n"));
         assertThat(plan(ready(host, "sudo|ip address del 10.0.0.9/24 dev eth0|yes")))
                 .isEqualTo(Plan.NOTHING);
