@@ -30,13 +30,18 @@ public record AddressSight(Optional<Stored> key, long revision, long sinceNanos)
         return key.map(Stored::modRevision).orElse(0L);
     }
 
+    /** Empty if there is no key, or it has another format. */
+    public Optional<AddressRecord> record() {
+        return key.map(Stored::value).flatMap(AddressRecord::parse);
+    }
+
     /** How long the host of {@code instance} has to wait until no other has the address; zero when it may take it. */
     public Duration remaining(String instance, long nowNanos) {
         if (key.isEmpty()) {
             return Duration.ZERO;
         }
         var text = key.get().value();
-        var record = AddressRecord.parse(text);
+        var record = record();
         if (record.map(AddressRecord::holder).orElse(text).equals(instance)) {
             return Duration.ZERO;
         }

@@ -12,7 +12,7 @@ import java.util.Optional;
  * the address only lifetimes that are over before <i>s</i> + hold, so the kernel has taken it away by then, though the agent be killed, frozen or
  * cut off. The next one has seen the key unchanged for that long, by its own clock, when it takes it; and it saw it after it was written, which was
  * after <i>s</i>. It takes it by a transaction that fails if the key was written since. An agent that gives the claim back has taken the
- * address away itself.
+ * address away itself. {@link AddressProofs} has the rule for the time in which etcd does not answer.
  *
  * @param record what the key says while the claim is held
  * @param endNanos when the address has to be gone, unless the claim is renewed
@@ -24,6 +24,9 @@ record AddressClaim(AddressRecord record, long endNanos) {
 
     /** For a command that is slow to begin, and for clocks that do not run alike. */
     static final Duration MARGIN = Duration.ofMillis(100);
+
+    /** More than two clocks drift apart in {@link AddressTerms#WITHOUT_ETCD}. */
+    private static final Duration DRIFT = Duration.ofMinutes(1);
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -37,7 +40,16 @@ record AddressClaim(AddressRecord record, long endNanos) {
 
     /** Confirmed by a write that was sent at {@code sentNanos}. */
     static AddressClaim confirmed(AddressRecord record, long sentNanos) {
-        return new AddressClaim(record, sentNanos + record.hold().minus(MARGIN).toNanos());
+        return new AddressClaim(
+                record,
+                sentNanos + AddressTerms.holdOf(record.hold()).minus(MARGIN).toNanos());
+    }
+
+    /** This confirmed claim, extended by a proof of authority that was sent at {@code sentNanos}. It ends within the time that the key states. */
+    AddressClaim proven(long sentNanos) {
+        var gained = confirmed(record, sentNanos).endNanos - endNanos;
+        var most = AddressTerms.WITHOUT_ETCD.minus(DRIFT).toNanos();
+        return new AddressClaim(record, endNanos + Math.clamp(gained, 0, most));
     }
 
     /** Empty when the time that is left is too short for any lifetime. */

@@ -1,5 +1,6 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.internal.address.AddressFacts;
 import io.matriarch.agent.sidecar.HostAddress.Kept;
 import io.matriarch.lease.AddressKey;
 import io.matriarch.lease.AddressKey.Outcome;
@@ -39,6 +40,7 @@ public final class AddressKeeper implements AutoCloseable {
     private final AddressKey key;
     private final Ticker ticker;
     private final Troubles troubles;
+    private final AddressProofs proofs;
     private final LinkedBlockingQueue<Optional<Wish>> wishes = new LinkedBlockingQueue<>();
     private final Thread thread;
     private Optional<Wish> told = Optional.empty();
@@ -68,7 +70,7 @@ public final class AddressKeeper implements AutoCloseable {
 
         boolean fits(Wish wanted) {
             return address.equals(wanted.address())
-                    && claim.record().hold().equals(wanted.terms().hold())
+                    && claim.record().hold().equals(wanted.terms().stated())
                     && wanted.leads().filter(claim.record().epoch()::equals).isPresent();
         }
 
@@ -87,11 +89,18 @@ public final class AddressKeeper implements AutoCloseable {
         this.key = key;
         this.ticker = ticker;
         this.troubles = troubles;
+        this.proofs = new AddressProofs(ticker.nanos());
         this.thread = Thread.ofVirtual().name("address").start(this::run);
+    }
+
+    /** Has to be told of every state of the agent, also while no address is wanted. Returns at once. */
+    public void observe(AddressFacts facts, long nowNanos) {
+        proofs.observe(facts, nowNanos);
     }
 
     /** This is wanted from now on; returns at once. */
     public void consider(Wish now) {
+        now.leads().ifPresent(epoch -> proofs.acquired(epoch, ticker.nanos()));
         tell(Optional.of(now));
     }
 
@@ -141,11 +150,11 @@ public final class AddressKeeper implements AutoCloseable {
         if (seen.isEmpty()) {
             return AGAIN;
         }
-        var remaining = seen.get().remaining(self, ticker.nanos());
+        var remaining = proofs.remaining(seen.get(), self, ticker.nanos());
         if (remaining.isPositive()) {
             return remaining.compareTo(HELD_AGAIN) < 0 ? remaining : HELD_AGAIN;
         }
-        var record = new AddressRecord(self, epoch, wanted.terms().hold());
+        var record = new AddressRecord(self, epoch, wanted.terms().stated());
         var sent = ticker.nanos();
         if (key.take(record, seen.get(), PATIENCE) != Outcome.WRITTEN) {
             return AGAIN;
@@ -158,7 +167,7 @@ public final class AddressKeeper implements AutoCloseable {
 
     private Duration renew(Held last) throws InterruptedException {
         var sent = ticker.nanos();
-        return switch (renewal(last, sent)) {
+        return switch (renewal(last)) {
             case WRITTEN -> {
                 var now = last.confirmed(sent);
                 held = Optional.of(now);
@@ -178,23 +187,32 @@ public final class AddressKeeper implements AutoCloseable {
         };
     }
 
-    /** The address needs to be kept meanwhile, too: once more, as late as can be. */
-    private Outcome renewal(Held last, long sentNanos) throws InterruptedException {
+    /** The address is refreshed while etcd does not answer, for as long as the claim allows. */
+    private Outcome renewal(Held last) throws InterruptedException {
         var outcome = new AtomicReference<>(Outcome.SILENT);
         var renewal = Thread.ofVirtual()
                 .name("address-claim")
                 .start(() -> outcome.set(key.renew(last.claim().record(), RENEWAL_PATIENCE)));
-        if (!renewal.join(Duration.ofNanos(last.claim().lastCallNanos() - sentNanos))) {
-            renewing = Optional.of(renewal);
+        renewing = Optional.of(renewal);
+        var pause = untilRefresh(last);
+        while (!renewal.join(pause)) {
             show(last);
-            renewal.join();
-            renewing = Optional.empty();
+            var next = untilRefresh(last);
+            pause = next.isPositive() ? next : HELD_AGAIN;
         }
+        renewing = Optional.empty();
         return Objects.requireNonNull(outcome.get());
     }
 
+    private Duration untilRefresh(Held last) {
+        var lastCall = proofs.extended(last.claim()).lastCallNanos() - ticker.nanos();
+        return Duration.ofNanos(
+                Math.min(lastCall, wish.orElseThrow().terms().renewEvery().toNanos()));
+    }
+
     private void show(Held now) throws InterruptedException {
-        var stay = now.claim().stay(ticker.nanos());
+        var claim = proofs.extended(now.claim());
+        var stay = claim.stay(ticker.nanos());
         if (stay.isEmpty()) {
             return;
         }
@@ -207,7 +225,9 @@ public final class AddressKeeper implements AutoCloseable {
                 }
                 place = Optional.of(address);
                 complain(Optional.empty());
-                if (ticker.nanos() - stay.get().latestNanos() > AddressClaim.MARGIN.toNanos() && !extend(now)) {
+                var gained = Math.max(0, proofs.extended(now.claim()).endNanos() - claim.endNanos());
+                var late = ticker.nanos() - stay.get().latestNanos() - gained;
+                if (late > AddressClaim.MARGIN.toNanos() && !extend(now, claim.endNanos())) {
                     LOG.warn(
                             "removing virtual IP {}: the ip command was so slow that the address could outlast its lease",
                             address.spec().address());
@@ -227,8 +247,8 @@ public final class AddressKeeper implements AutoCloseable {
     }
 
     /** A renewal covers every lifetime that began before it was sent. It is tried only while there is time left to remove the address. */
-    private boolean extend(Held last) throws InterruptedException {
-        var latest = last.claim().endNanos() - PATIENCE.toNanos();
+    private boolean extend(Held last, long endNanos) throws InterruptedException {
+        var latest = endNanos - PATIENCE.toNanos();
         try {
             if (renewing.isPresent()
                     && !renewing.get()

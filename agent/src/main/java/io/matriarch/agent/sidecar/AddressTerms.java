@@ -13,9 +13,12 @@ public record AddressTerms(Duration hold, Duration renewEvery) {
 
     /**
      * In quorum mode another leads a second after a host is lost, and waits for the rest of this. It leaves the address on its host for a second
-     * and a half without a word from etcd, which is as long as etcd needs for a new leader of its own.
+     * and a half without an answer from etcd or a heartbeat write, which is as long as etcd needs to elect a leader.
      */
     private static final AddressTerms SHORTEST = new AddressTerms(Duration.ofMillis(2_800), Duration.ofMillis(300));
+
+    /** For how long after a write of the key proofs of authority may replace the next. It is part of the key's format, and longer than any hold. */
+    static final Duration WITHOUT_ETCD = Duration.ofHours(1);
 
     /**
      * Given how the leader's lease is kept. In async mode nobody leads before that is over, and then nobody shall wait for the address: it is renewed
@@ -24,6 +27,25 @@ public record AddressTerms(Duration hold, Duration renewEvery) {
     static AddressTerms beside(LeaseTimings leader, boolean quorum) {
         var hold = leader.ttl().minus(leader.renewEvery().multipliedBy(2));
         return quorum || hold.compareTo(SHORTEST.hold()) < 0 ? SHORTEST : new AddressTerms(hold, leader.renewEvery());
+    }
+
+    /** The time that the key states. An agent of 0.4.0 waits for all of it. */
+    Duration stated() {
+        return WITHOUT_ETCD.plus(hold);
+    }
+
+    /** False for a key that an agent of 0.4.0 wrote. */
+    static boolean allowsProofs(Duration stated) {
+        return stated.compareTo(WITHOUT_ETCD) > 0;
+    }
+
+    static Duration holdOf(Duration stated) {
+        return allowsProofs(stated) ? stated.minus(WITHOUT_ETCD) : stated;
+    }
+
+    /** Any longer hold is extended only by failsafe acknowledgements. */
+    static boolean allowsHeartbeats(Duration hold) {
+        return hold.compareTo(SHORTEST.hold()) <= 0;
     }
 
     /** After how long without a renewal one is overdue. */

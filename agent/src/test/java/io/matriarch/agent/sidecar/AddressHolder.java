@@ -21,7 +21,7 @@ final class AddressHolder {
     private AddressHolder() {}
 
     /** How the leader's lease is kept beside it. */
-    private static final LeaseTimings LEADER =
+    static final LeaseTimings LEADER =
             new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(2));
 
     /** Wanted on a host of that name, whose own address is {@code own}. */

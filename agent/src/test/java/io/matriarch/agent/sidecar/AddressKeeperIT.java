@@ -2,6 +2,7 @@ package io.matriarch.agent.sidecar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.internal.address.AddressFacts;
 import io.matriarch.agent.sidecar.AddressClaim.Stay;
 import io.matriarch.agent.sidecar.AddressKeeper.Wish;
 import io.matriarch.agent.sidecar.HostAddress.Kept;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(90)
 class AddressKeeperIT {
 
-    /** How long the next leader may wait for the address in quorum mode, from when the last one was heard last. */
+    /** How long the next leader may wait for the address in quorum mode, from when it has the leader key. */
     private static final Duration HOLD = Duration.ofMillis(2_800);
 
     /** For commands and connections on a busy machine. */
@@ -203,15 +204,17 @@ class AddressKeeperIT {
             next.consider(follows(1));
             Eventually.within(START_LIMIT, () -> isOn(second));
             signal(holder, signal);
-            var lost = System.nanoTime();
             var promoted = leads(1, 2);
+            var acquired = System.nanoTime();
+            next.observe(facts(2, Optional.empty()), acquired);
             if (etcdRestarts) {
                 etcd.restart();
             }
-            var possible = Duration.ofNanos(System.nanoTime() - lost).plus(RECONNECT);
+            var possible = Duration.ofNanos(System.nanoTime() - acquired).plus(RECONNECT);
             next.consider(promoted);
             Eventually.within(LIMIT, () -> moved(second, first));
-            assertThat(Duration.ofNanos(claimedNanos.get() - lost))
+            assertThat(Duration.ofNanos(claimedNanos.get() - acquired))
+                    .isGreaterThanOrEqualTo(HOLD)
                     .isLessThan(Collections.max(List.of(HOLD, possible)).plus(GRACE));
             // One that wakes up believes in its claim until it has asked.
             signal(holder, "CONT");
@@ -222,6 +225,32 @@ class AddressKeeperIT {
         } finally {
             holder.destroyForcibly().waitFor();
         }
+    }
+
+    @Test
+    void staysWithoutEtcdForAsLongAsHeartbeatWritesAreAcknowledged() throws InterruptedException {
+        var one = keeper(1);
+        one.consider(leads(1, 1));
+        Eventually.within(LIMIT, () -> isOn(first));
+        var authority = AddressHolder.LEADER.ttl().minus(AddressHolder.LEADER.margin());
+        etcd.freeze();
+        try {
+            for (var beat = 0; beat < 10; beat++) {
+                var sent = System.nanoTime();
+                one.observe(facts(1, Optional.of(sent + authority.toNanos())), sent);
+                Pause.real().pause(Duration.ofMillis(400));
+                assertThat(isOn(first)).isTrue();
+            }
+            Eventually.within(HOLD, () -> !isOn(first));
+        } finally {
+            etcd.thaw();
+        }
+        Eventually.within(LIMIT, () -> isOn(first));
+    }
+
+    private static AddressFacts facts(int epoch, Optional<Long> provenUntilNanos) {
+        return new AddressFacts(
+                AddressHolder.LEADER, true, Optional.of(new Epoch(epoch)), provenUntilNanos, false, Optional.empty());
     }
 
     @Test

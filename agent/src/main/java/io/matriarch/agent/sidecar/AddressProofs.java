@@ -1,0 +1,88 @@
+package io.matriarch.agent.sidecar;
+
+import io.matriarch.agent.internal.address.AddressFacts;
+import io.matriarch.lease.AddressRecord;
+import io.matriarch.lease.AddressSight;
+import io.matriarch.protocol.id.Epoch;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Both sides of the rule that keeps the virtual IP without etcd (ADR 18): the holder counts its hold from its last proof of authority, and a
+ * successor counts it from a moment after which no such proof can have been sent. Times are monotonic nanoseconds.
+ */
+final class AddressProofs {
+
+    private Optional<AddressFacts> facts = Optional.empty();
+    private Optional<Long> provenNanos = Optional.empty();
+
+    /** A write deadline up to this may come from other timings or another mode, so it does not show when its proof was sent. */
+    private long outdatedNanos;
+
+    private Epoch acquired = Epoch.NONE;
+    private long acquiredNanos;
+    private long acknowledgedNanos;
+
+    AddressProofs(long nowNanos) {
+        outdatedNanos = nowNanos;
+        acquiredNanos = nowNanos;
+        acknowledgedNanos = nowNanos;
+    }
+
+    synchronized void observe(AddressFacts next, long nowNanos) {
+        var last = facts.orElse(next);
+        if (last.quorum() != next.quorum() || !last.lease().equals(next.lease())) {
+            outdatedNanos = later(outdatedNanos, nowNanos + authorityNanos(last));
+        }
+        facts = Optional.of(next);
+        // Failsafe requests begin too late for the short hold of quorum mode.
+        provenNanos = next.alone() && next.quorum()
+                ? Optional.of(nowNanos)
+                : next.provenUntilNanos()
+                        .filter(until -> until - outdatedNanos > 0)
+                        .map(until -> until - authorityNanos(next));
+        acknowledgedNanos = later(acknowledgedNanos, next.acknowledgedNanos().orElse(acknowledgedNanos));
+        next.held().ifPresent(epoch -> acquired(epoch, nowNanos));
+    }
+
+    /** This member has the leader key of {@code epoch} by now. */
+    synchronized void acquired(Epoch epoch, long nowNanos) {
+        if (!acquired.equals(epoch)) {
+            acquired = epoch;
+            acquiredNanos = nowNanos;
+        }
+    }
+
+    /** The claim that etcd has confirmed, extended by the last proof if that is of the epoch and the terms which the key states. */
+    synchronized AddressClaim extended(AddressClaim written) {
+        var record = written.record();
+        return facts.filter(now -> now.held().equals(Optional.of(record.epoch()))
+                        && AddressTerms.beside(now.lease(), now.quorum())
+                                .stated()
+                                .equals(record.hold()))
+                .flatMap(_ -> provenNanos)
+                .map(written::proven)
+                .orElse(written);
+    }
+
+    /** How long this member, which has acquired the leader key, has to wait until no other host has the address. */
+    synchronized Duration remaining(AddressSight seen, String self, long nowNanos) {
+        var byKey = seen.remaining(self, nowNanos);
+        var stated = seen.record().map(AddressRecord::hold).filter(AddressTerms::allowsProofs);
+        if (byKey.isZero() || stated.isEmpty()) {
+            return byKey;
+        }
+        var hold = AddressTerms.holdOf(stated.get());
+        var lastProof = AddressTerms.allowsHeartbeats(hold) ? acquiredNanos : acknowledgedNanos;
+        var left = hold.minusNanos(nowNanos - later(seen.sinceNanos(), lastProof));
+        return left.isNegative() ? Duration.ZERO : left;
+    }
+
+    private static long authorityNanos(AddressFacts of) {
+        return of.lease().ttl().minus(of.lease().margin()).toNanos();
+    }
+
+    private static long later(long one, long other) {
+        return one - other > 0 ? one : other;
+    }
+}
