@@ -215,7 +215,7 @@ final class AgentProcess {
         }
         failures.isolate("the REST certificate", () -> https.consider(state.config()));
         failures.isolate("the etcd settings", () -> etcdSettings.accept(state.config()));
-        around.consider(state, failures);
+        around.consider(state, now, failures);
         sidecars.execute(() -> {
             var serverStops = state.duty().isStopping() || state.server().isDown();
             failures.isolate("the sidecars", () -> around.considerSidecars(state, now));

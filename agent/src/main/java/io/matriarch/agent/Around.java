@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.internal.address.AddressFacts;
 import io.matriarch.agent.internal.shell.Failures;
 import io.matriarch.agent.logs.LogShipper;
 import io.matriarch.agent.postgres.ExtensionInstaller;
@@ -11,6 +12,7 @@ import io.matriarch.agent.sidecar.SidecarKeeper;
 import io.matriarch.agent.sidecar.Situation;
 import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Member;
 import java.util.function.Consumer;
 
@@ -33,14 +35,14 @@ record Around(
     }
 
     /** Called by the agent's loop after each step, so nothing here may block. */
-    void consider(AgentState state, Failures failures) {
+    void consider(AgentState state, long nowNanos, Failures failures) {
         var config = state.config();
         failures.isolate("log shipping", () -> logs.consider(config));
         failures.isolate("the callbacks", () -> callbacks.consider(state));
         failures.isolate(
                 "the upkeep of etcd",
                 () -> etcd.consider(config.settings(), state.pledge().isToLead()));
-        if (!failures.isolate("the virtual IP", () -> considerAddress(state))) {
+        if (!failures.isolate("the virtual IP", () -> considerAddress(state, nowNanos))) {
             address.withdraw();
         }
     }
@@ -61,7 +63,7 @@ record Around(
         }
     }
 
-    private void considerAddress(AgentState state) {
+    private void considerAddress(AgentState state, long nowNanos) { address.observe(addressFacts(state, nowNanos), nowNanos);
         var config = state.config();
         var clients = new SiteClients(state);
         config.settings()
@@ -71,12 +73,41 @@ record Around(
                         spec -> address.consider(Wish.of(
                                 HostAddress.of(spec, config.address()),
                                 config.lease(),
-                                config.settings().rpoBytes() == 0,
+                                mayCountStandbys(state),
                                 state.lastReport()
                                         .filter(report ->
                                                 report.servesWrites() || clients.needsVirtualIp(spec.address()))
                                         .flatMap(AgentReport::heldEpoch))),
                         address::withdraw);
+    }
+
+    static AddressFacts addressFacts(AgentState state, long nowNanos) {
+        var held = state.lastReport().flatMap(AgentReport::heldEpoch);
+        return new AddressFacts(
+                state.config().lease(),
+                mayCountStandbys(state),
+                held,
+                held.flatMap(state.canary()::vouchesUntil),
+                state.config().members().size() == 1
+                        && state.authorityUntilNanos()
+                                .filter(until -> nowNanos - until < 0)
+                                .isPresent(),
+                state.accord()
+                        .consent()
+                        .flatMap(promise -> promise.to()
+                                .map(request ->
+                                        promise.untilNanos() - request.binds().toNanos())));
+    }
+
+    /** When the mode changes, the settings, the assignment and the waiver change one by one. */
+    private static boolean mayCountStandbys(AgentState state) {
+        return state.config().settings().rpoBytes() == 0
+                || state.pledge()
+                        .waiver()
+                        .filter(waiver -> !waiver.standbys().isEmpty())
+                        .isPresent()
+                || (state.pledge().assignment().orElse(null) instanceof Assignment.Lead lead
+                        && lead.quorum().isPresent());
     }
 
     /**

@@ -81,6 +81,22 @@ class FailsafeTest {
     }
 
     @Test
+    void bothSidesTellTheKeeperOfTheVirtualIp() {
+        var primary = leading();
+        primary.etcdAnswers = false;
+        var asked = asks(primary);
+        primary.told(new ToAgent.Confirm(asked, List.of(OTHER)));
+        assertThat(Around.addressFacts(primary.state, primary.now).provenUntilNanos())
+                .contains(asked.askedNanos() + AUTHORITY.toNanos());
+
+        var standby = following().told(new ToAgent.Consider(appeal(2)));
+        var acknowledged = standby.now;
+        standby.runs(Duration.ofSeconds(2));
+        assertThat(Around.addressFacts(standby.state, standby.now).acknowledgedNanos())
+                .contains(acknowledged);
+    }
+
+    @Test
     void answersToAPredecessorSayNothing() {
         var world = leading();
         world.etcdAnswers = false;
