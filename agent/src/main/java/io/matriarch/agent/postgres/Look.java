@@ -1,5 +1,7 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.server.Sql;
+import java.sql.Statement;
 import io.matriarch.agent.postgres.internal.drain.OpenTransaction;
 import io.matriarch.agent.postgres.internal.parameter.PendingParameters;
 import io.matriarch.agent.postgres.internal.server.ServerTls;
@@ -47,8 +49,11 @@ final class Look {
     private static final String PREPARE =
             """
             DEALLOCATE ALL;
+            SET lock_timeout = '200ms';
             PREPARE matriarch_standbys AS
-            SELECT application_name, state, sent_lsn, flush_lsn, replay_lsn FROM pg_stat_replication ORDER BY 1;
+            SELECT application_name, w.state, sent_lsn, flush_lsn, replay_lsn
+                FROM pg_stat_get_wal_senders() w JOIN pg_stat_get_activity(NULL) a USING (pid) ORDER BY 1;
+            PREPARE matriarch_position AS SELECT pg_current_wal_flush_lsn();
             PREPARE matriarch_status AS
             SELECT r.standby,
                    (SELECT system_identifier::text FROM pg_control_system()) AS system,
@@ -107,7 +112,10 @@ final class Look {
     /** The session that has the statements. Planning them takes the server longer than running them. */
     private Optional<Connection> prepared = Optional.empty();
 
-    private volatile String longTransactions = "";
+    /** The last complete report of that session. */
+private Optional<PostgresReport> last = Optional.empty();
+
+private volatile String longTransactions = "";
 
     /** @param parameters what was found in earlier looks */
     Look(PendingParameters parameters) {
@@ -116,19 +124,40 @@ final class Look {
 
     /** @throws SQLException also when the server is promoted in the middle of it */
     PostgresReport at(Connection connection) throws SQLException {
+try {
+last = Optional.of(complete(connection));
+return last.get();
+} catch (SQLException failed) {
+var primary = last.filter(report -> report.isWritable() && Sql.LOCK_NOT_AVAILABLE.equals(failed.getSQLState())).orElseThrow(() -> failed);
+return withNewPositions(primary, connection);
+}
+}
+
+/** Any role can queue an exclusive lock on a view or catalog. What the pg_rpo guard and the synchronous set need comes from functions alone. */
+private static PostgresReport withNewPositions(PostgresReport primary, Connection connection) throws SQLException {
+try (var statement = connection.createStatement()) {
+statement.execute("EXECUTE matriarch_standbys");
+var standbys = standbys(statement);
+var position = Lsn.parse(Sql.values(connection, "EXECUTE matriarch_position").getFirst());
+return new PostgresReport(primary.state(), primary.role(), primary.system(), primary.timeline(), Optional.of(position), primary.replayed(), primary.upstream(), standbys, primary.version(), primary.failure(), primary.supplies(), primary.parameters(), primary.replay(), primary.quarantined());
+}
+}
+
+private static List<StandbyLink> standbys(Statement statement) throws SQLException {
+var links = new ArrayList<StandbyLink>();
+try (var result = statement.getResultSet()) { while (result.next()) { links.add(standby(result)); } }
+return links;
+}
+
+private PostgresReport complete(Connection connection) throws SQLException {
         try (var statement = connection.createStatement()) {
             if (!prepared.equals(Optional.of(connection))) {
-                statement.execute(PREPARE);
+                last = Optional.empty(); statement.execute(PREPARE);
                 prepared = Optional.of(connection);
             }
             silence.asking();
             statement.execute(QUERY);
-            var standbys = new ArrayList<StandbyLink>();
-            try (var result = statement.getResultSet()) {
-                while (result.next()) {
-                    standbys.add(standby(result));
-                }
-            }
+            var standbys = standbys(statement);
             statement.getMoreResults();
             try (var result = statement.getResultSet()) {
                 result.next();

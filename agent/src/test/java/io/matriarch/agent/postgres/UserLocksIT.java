@@ -46,14 +46,14 @@ class UserLocksIT {
     }
 
     @Test
-    void theBackendOfAPollThatHasTimedOutStopsWaiting() throws SQLException {
+    void aPrimarysPollGoesOnWithoutALockedView() throws SQLException {
         try (var herd = Herd.streaming(1);
                 var admin = herd.member(1).superuser()) {
             var primary = herd.member(1);
-            Sql.values(admin, "BEGIN; LOCK pg_stat_wal_receiver");
+            var before = primary.report().position().orElseThrow();
+Sql.values(admin, "BEGIN; LOCK pg_stat_wal_receiver"); assertDone(primary.server().commit()); 
 
-            assertThat(primary.server().observe(Duration.ofMillis(200)).position())
-                    .isEmpty();
+            assertThat(primary.report().position().orElseThrow()).isGreaterThan(before);
 
             Eventually.asserting(
                     Herd.LIMIT,

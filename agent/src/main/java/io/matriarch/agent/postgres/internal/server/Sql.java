@@ -48,7 +48,7 @@ public final class Sql implements AutoCloseable {
     /** SQLSTATEs of a login to a database that does not exist, or does not allow connections. */
     private static final List<String> NO_DATABASE = List.of("3D000", "55000");
 
-    static final String LOCK_NOT_AVAILABLE = "55P03";
+    public static final String LOCK_NOT_AVAILABLE = "55P03";
 
     private static final String TEMPLATE = "template1";
 
