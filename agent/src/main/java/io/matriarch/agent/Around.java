@@ -63,7 +63,8 @@ record Around(
         }
     }
 
-    private void considerAddress(AgentState state, long nowNanos) { address.observe(addressFacts(state, nowNanos), nowNanos);
+    private void considerAddress(AgentState state, long nowNanos) {
+        address.observe(addressFacts(state, nowNanos), nowNanos);
         var config = state.config();
         var clients = new SiteClients(state);
         config.settings()

@@ -368,8 +368,11 @@ final class LeaseKeeping {
         switch (renewal) {
             case Renewal.Renewed(var ttl, var standbys) -> {
                 Acknowledgements.readFromEtcd(turn, standbys);
-                // The next renewal is not due in this step, or a slow etcd would never get the lag or the standbys recorded.
-turn.holding = turn.holding.renewed(authorityOf(turn, sent, ttl), turn.now - turn.config.lease().renewEvery().toNanos());
+                // The next renewal is not due in this step, or a slow etcd would never get the lag or the standbys
+                // recorded.
+                turn.holding = turn.holding.renewed(
+                        authorityOf(turn, sent, ttl),
+                        turn.now - turn.config.lease().renewEvery().toNanos());
             }
             case Renewal.Lost(var why) -> lose(turn, why);
             case Renewal.Forgotten(var why) -> forgotten(turn, why);

@@ -87,7 +87,8 @@ final class AgentWorld {
     boolean deadmanAnswers = true;
 
     // etcd
-    boolean etcdAnswers = true; long etcdMillis = 1;
+    boolean etcdAnswers = true;
+    long etcdMillis = 1;
     Optional<String> holder = Optional.empty();
     Epoch recorded = Epoch.NONE;
     long lease;
@@ -523,7 +524,8 @@ final class AgentWorld {
                     after(canaryMillis, new Input.Sung(id, now, new Outcome.Done()));
                 }
             }
-            case Action.Call(var id, var call) -> after(etcdAnswers ? etcdMillis : 1000, new Input.Answered(id, now, ask(call)));
+            case Action.Call(var id, var call) ->
+                after(etcdAnswers ? etcdMillis : 1000, new Input.Answered(id, now, ask(call)));
             case Action.Save(var id, var pledge) -> {
                 if (diskWorks) {
                     onDisk = pledge;

@@ -179,7 +179,7 @@ class StandbyLeadingTest {
         assertThat(new SiteClients(world.state).target()).contains(new UpstreamSpec(first, 6433));
     }
 
-    private static Input peer(NodeAddress address, SiteRole role) {
+    static Input peer(NodeAddress address, SiteRole role) {
         var server = new PeerServer(
                 address,
                 AgentWorld.SYSTEM,

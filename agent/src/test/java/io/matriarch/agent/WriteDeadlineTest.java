@@ -17,14 +17,19 @@ import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.report.FrozenPrimary;
+import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.internal.sync.DeadlineWaiver;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules W1 to W6 of ADR 61. */
@@ -251,11 +256,41 @@ class WriteDeadlineTest {
         assertThat(world.vigil).isInstanceOf(Vigil.Guard.class);
     }
 
-@Test
-void anEtcdThatIsSlowerThanTheRenewalsStillRecordsTheStandbys() {
-var world = primary();
-world.etcdMillis = 1_100;
-assertRunsOn(world.runs(ofSeconds(5)).told(leadCounting(1, STANDBY)).runs(ofSeconds(20)));
-assertThat(world.waitsFor()).isEqualTo(STANDBY);
-}
+    @Test
+    void anEtcdThatIsSlowerThanTheRenewalsStillRecordsTheStandbys() {
+        var world = primary();
+        world.etcdMillis = 1_100;
+        assertRunsOn(world.runs(ofSeconds(5)).told(leadCounting(1, STANDBY)).runs(ofSeconds(20)));
+        assertThat(world.waitsFor()).isEqualTo(STANDBY);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STANDBY", "WRITABLE"})
+    void aThawWaitsForANewAnswerOfTheOtherSite(SiteRole answer) {
+        var host = new NodeAddress("10.9.9.2");
+        var settings = ClusterSettings.defaults()
+                .withNamed(new TreeMap<>(Map.of("pg_site_peer", "pg-east", "pg_site_hosts", host.value())));
+        var world = primary().told(new ToAgent.Configure(AgentWorld.config(settings)));
+        var beforeTheStall = StandbyLeadingTest.peer(host, SiteRole.STANDBY);
+        world.step(beforeTheStall);
+        world.freezes(ofSeconds(15)).settles().step(beforeTheStall);
+        assertThat(world.runs(ofSeconds(2)).isFrozen()).isTrue();
+
+        world.step(StandbyLeadingTest.peer(host, answer));
+
+        if (answer == SiteRole.STANDBY) {
+            assertRunsOn(world.settles());
+        } else {
+            assertKilledWithoutAThaw(world);
+        }
+    }
+
+    @Test
+    void theStateFileKeepsTheWaiver() {
+        for (var world : List.of(quorumPrimary(), onlyMember())) {
+            assertThat(world.onDisk.waiver()).isPresent();
+            assertThat(AgentJson.read(AgentJson.write(world.onDisk), Pledge.class))
+                    .isEqualTo(world.onDisk);
+        }
+    }
 }

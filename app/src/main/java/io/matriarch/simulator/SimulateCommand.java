@@ -115,7 +115,7 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
                             + " quorum, quorum-cascade, quorum-moments or quorum-swarm (single-fault, cascade, moments and swarm"
                             + " with pg_rpo 0); unusual or quorum-unusual (rare faults that no other profile uses); busy or"
                             + " quorum-busy (a high write rate with stalls of up to 5 s, where no failover may happen);"
-+ " harm or quorum-harm (only Matriarch and etcd fail);"
+                            + " harm or quorum-harm (only Matriarch and etcd fail);"
                             + " no-orchestrator, no-orchestrator-cascade or hand-over, also with quorum- in front (agents decide);"
                             + " storage or async-storage (disks damage or lose WAL); operations or async-operations"
                             + " (a fault at a phase of an operation); sites or quorum-sites (two sites change direction);"

@@ -76,7 +76,7 @@ final class UpgradeSystemIT {
         assertThat(time.await(LIMIT, () -> isServed(lab))).isTrue();
         var started = postmasterStartTimes(lab);
         var before = lab.api().cluster();
-var oldWatchdogs = watchdogs(primary);
+        var oldWatchdogs = watchdogs(primary);
 
         try (var direct = new ServiceClients(url(primary, POSTGRES), ServiceClients.WRITE, 4);
                 var pooled = new ServiceClients(url(lab.hosts().getLast(), POOLED_PRIMARY), ServiceClients.WRITE, 4)) {
@@ -93,7 +93,10 @@ var oldWatchdogs = watchdogs(primary);
         }
 
         assertThat(postmasterStartTimes(lab)).isEqualTo(started);
-assertThat(watchdogs(primary)).as("the old watchdog cannot freeze").hasSize(1).doesNotContainAnyElementsOf(oldWatchdogs);
+        assertThat(watchdogs(primary))
+                .as("the old watchdog cannot freeze")
+                .hasSize(1)
+                .doesNotContainAnyElementsOf(oldWatchdogs);
         assertThat(lab.api().cluster().leader()).isEqualTo(before.leader());
         assertThat(lab.api().cluster().epoch()).isEqualTo(before.epoch());
         assertThat(lab.api().verify().holds()).isTrue();
@@ -142,9 +145,14 @@ assertThat(watchdogs(primary)).as("the old watchdog cannot freeze").hasSize(1).d
                 .toList();
     }
 
-    private static List<Long> watchdogs(LabHost host) { return NodeProcesses.in(NODES.resolve(host.instance().value())).stream().filter(NodeProcesses::isDeadman).map(ProcessHandle::pid).toList(); }
+    private static List<Long> watchdogs(LabHost host) {
+        return NodeProcesses.in(NODES.resolve(host.instance().value())).stream()
+                .filter(NodeProcesses::isDeadman)
+                .map(ProcessHandle::pid)
+                .toList();
+    }
 
-private void awaitWrites(LabHost primary, ServiceClients... clients) throws InterruptedException {
+    private void awaitWrites(LabHost primary, ServiceClients... clients) throws InterruptedException {
         var now = Instant.now();
         for (var each : clients) {
             assertThat(time.await(LIMIT, () -> each.areServedSince(now, Set.of(primary.toString()))))

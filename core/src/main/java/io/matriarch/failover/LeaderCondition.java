@@ -99,7 +99,8 @@ public sealed interface LeaderCondition {
         var address = state.instance(leader.instance()).orElseThrow().spec().address();
         var lately = now.minus(timings.silence());
         return seen.node(leader.instance()).word().isPresent()
-                && !seen.node(leader.instance()).reportedAfter(lately) && (state.isQuorum() || new SynchronousStandbys(state, leader, seen, timings, now).areRequired())
+                && !seen.node(leader.instance()).reportedAfter(lately)
+                && (state.isQuorum() || new SynchronousStandbys(state, leader, seen, timings, now).areRequired())
                 && state.instances().keySet().stream()
                         .map(seen::node)
                         .filter(standby -> standby.reportedAfter(lately))

@@ -5,6 +5,9 @@ import static io.matriarch.testing.Scene.aDeclaredCluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cluster.internal.common.MembershipProgress;
+import io.matriarch.failover.Timings;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
@@ -18,6 +21,7 @@ import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverRefused;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
@@ -40,8 +44,11 @@ import io.matriarch.protocol.evidence.PhaseDuration.Phase;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
@@ -750,6 +757,43 @@ class ClusterReactionsTest {
             assertThat(change.subject()).isEqualTo(instance(1));
             assertThat(change.epoch()).isEqualTo(new Epoch(3));
         });
+    }
+
+    @Test
+    void noNewMemberJoinsAPrimaryThatCountsOnBeingTheOnlyOne() {
+        var scene = aCluster();
+        scene.happened(new InstanceAdded(
+                new InstanceSpec(instance(4), new NodeAddress("10.10.10.14"), DeclaredRole.REPLICA), scene.now()));
+        scene.attached(4).standbyAt(4, "0/3000000").streamedFromBy(1, 4);
+        var armed = scene.seen().node(instance(1)).report().orElseThrow();
+        var alone = new AgentReport(
+                armed.sequence(),
+                armed.instance(),
+                armed.accepted(),
+                armed.postgres(),
+                armed.heldEpoch(),
+                armed.authority(),
+                armed.activity(),
+                armed.outcomes(),
+                armed.obstacle(),
+                armed.pledged(),
+                armed.ailment(),
+                armed.troubles(),
+                armed.appeal(),
+                armed.archive(),
+                armed.probe(),
+                armed.awaitsFirstWrite(),
+                armed.newerConfiguration(),
+                armed.storage(),
+                armed.site(),
+                armed.clients(),
+                Optional.of(true));
+        var seen = scene.seen().with(instance(1), node -> node.reported(alone, scene.now()));
+
+        assertThat(MembershipProgress.events(
+                        scene.state(), seen, Timings.of(scene.state().settings()), scene.now()))
+                .isEmpty();
+        assertThat(scene.react().recorded()).last().isInstanceOf(InstanceJoined.class);
     }
 
     @Test

@@ -136,7 +136,8 @@ class FailoverPolicyTest {
         var scene = aCluster()
                 .agentVanishes(1)
                 .after(Duration.ofSeconds(10))
-                .leaseRunsOut().after(Duration.ofSeconds(10))
+                .leaseRunsOut()
+                .after(Duration.ofSeconds(10))
                 .after(A_MOMENT)
                 .cutOffStandbyAt(2, "0/3000200")
                 .cutOffStandbyAt(3, "0/3000200");

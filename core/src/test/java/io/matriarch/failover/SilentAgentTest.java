@@ -21,7 +21,8 @@ class SilentAgentTest {
     }
 
     private static String probed(Scene scene, int seconds, Result result) {
-        return outcome(scene.after(ofSeconds(seconds)).silentStandbyAt(2, END, result).silentStandbyAt(3, END, result));
+        return outcome(
+                scene.after(ofSeconds(seconds)).silentStandbyAt(2, END, result).silentStandbyAt(3, END, result));
     }
 
     private static String streaming(Scene scene, int seconds) {
@@ -29,7 +30,9 @@ class SilentAgentTest {
     }
 
     private static String outcome(Scene scene) {
-        return scene.assessed() instanceof Assessment.Wait wait ? wait.code() : scene.assessed().getClass().getSimpleName();
+        return scene.assessed() instanceof Assessment.Wait wait
+                ? wait.code()
+                : scene.assessed().getClass().getSimpleName();
     }
 
     @Test
@@ -41,8 +44,10 @@ class SilentAgentTest {
 
     @Test
     void aLostHostAndADeadPostmasterAreNot() {
-        assertThat(probed(expired(aCluster().hostVanishes(1)), 1, Result.NO_ANSWER)).isEqualTo("Promote");
-        assertThat(probed(expired(aCluster().agentVanishes(1)), 1, Result.REFUSED)).isEqualTo("fencing");
+        assertThat(probed(expired(aCluster().hostVanishes(1)), 1, Result.NO_ANSWER))
+                .isEqualTo("Promote");
+        assertThat(probed(expired(aCluster().agentVanishes(1)), 1, Result.REFUSED))
+                .isEqualTo("fencing");
     }
 
     @Test
@@ -54,7 +59,10 @@ class SilentAgentTest {
     @Test
     void aReportedFreezeIsNoHang() {
         var scene = expired(aCluster()).after(ofSeconds(5));
-        scene.report(1, FrozenPrimary.report(scene.seen().node(instance(1)).postgres().orElseThrow()), Optional.empty());
+        scene.report(
+                1,
+                FrozenPrimary.report(scene.seen().node(instance(1)).postgres().orElseThrow()),
+                Optional.empty());
         assertThat(probed(scene, 4, Result.ACCEPTED)).isEqualTo("primary-frozen");
         assertThat(probed(scene, 1, Result.ACCEPTED)).isEqualTo("Promote");
     }

@@ -582,12 +582,17 @@ public final class LocalPostgres implements PostgresServer {
         var answer = observing.ask(patience, look::at);
         if (answer instanceof Sql.Answer.Value<PostgresReport>(var said)) {
             answered = true;
-try { return completed(said, patience); } catch (RuntimeException bug) {
-if (!said.isWritable()) { throw bug; }
-// The pg_rpo guard and the synchronous set need only the server's own answer. The handler shows a warning.
-Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), bug);
-return said;
-}
+            try {
+                return completed(said, patience);
+            } catch (RuntimeException bug) {
+                if (!said.isWritable()) {
+                    throw bug;
+                }
+                // The pg_rpo guard and the synchronous set need only the server's own answer. The handler shows a
+                // warning.
+                Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), bug);
+                return said;
+            }
         }
         if (postmaster.running().isEmpty()) {
             return observeEnded(patience);
@@ -595,24 +600,24 @@ return said;
         return log.explaining(Observation.silent(answer, answered, installation.role()));
     }
 
-private PostgresReport completed(PostgresReport said, Duration patience) {
-            if (!handsOff) {
-                takeBackAlterations();
-                expireQuarantine();
-                installation.login().observed(said, settings);
-            }
-            var report = rejoining.withQuarantine(wal.complete(explainPause(said, patience), patience));
-            wal.saw(report);
-            var complete = log.explaining(onItsDisks(slots.complete(report, settings, !handsOff)));
-            return installed.addTo(parameters.complete(
-                    complete,
-                    settings.cluster().majorVersion(),
-                    Optional.ofNullable(contents)
-                            .map(made -> report.mayBeWritable()
-                                    ? made.with(catalog.report(differences.differences()))
-                                    : confirmingPasswords(made)),
-                    installation.alterations()));
-}
+    private PostgresReport completed(PostgresReport said, Duration patience) {
+        if (!handsOff) {
+            takeBackAlterations();
+            expireQuarantine();
+            installation.login().observed(said, settings);
+        }
+        var report = rejoining.withQuarantine(wal.complete(explainPause(said, patience), patience));
+        wal.saw(report);
+        var complete = log.explaining(onItsDisks(slots.complete(report, settings, !handsOff)));
+        return installed.addTo(parameters.complete(
+                complete,
+                settings.cluster().majorVersion(),
+                Optional.ofNullable(contents)
+                        .map(made -> report.mayBeWritable()
+                                ? made.with(catalog.report(differences.differences()))
+                                : confirmingPasswords(made)),
+                installation.alterations()));
+    }
 
     @Override
     public void handsOff(boolean on) {

@@ -1,10 +1,9 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.postgres.internal.server.Sql;
-import java.sql.Statement;
 import io.matriarch.agent.postgres.internal.drain.OpenTransaction;
 import io.matriarch.agent.postgres.internal.parameter.PendingParameters;
 import io.matriarch.agent.postgres.internal.server.ServerTls;
+import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.agent.postgres.internal.wal.ReceiverSilence;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.Replay;
@@ -24,6 +23,7 @@ import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,9 +113,9 @@ final class Look {
     private Optional<Connection> prepared = Optional.empty();
 
     /** The last complete report of that session. */
-private Optional<PostgresReport> last = Optional.empty();
+    private Optional<PostgresReport> last = Optional.empty();
 
-private volatile String longTransactions = "";
+    private volatile String longTransactions = "";
 
     /** @param parameters what was found in earlier looks */
     Look(PendingParameters parameters) {
@@ -124,35 +124,57 @@ private volatile String longTransactions = "";
 
     /** @throws SQLException also when the server is promoted in the middle of it */
     PostgresReport at(Connection connection) throws SQLException {
-try {
-last = Optional.of(complete(connection));
-return last.get();
-} catch (SQLException failed) {
-var primary = last.filter(report -> report.isWritable() && Sql.LOCK_NOT_AVAILABLE.equals(failed.getSQLState())).orElseThrow(() -> failed);
-return withNewPositions(primary, connection);
-}
-}
+        try {
+            last = Optional.of(complete(connection));
+            return last.get();
+        } catch (SQLException failed) {
+            var primary = last.filter(
+                            report -> report.isWritable() && Sql.LOCK_NOT_AVAILABLE.equals(failed.getSQLState()))
+                    .orElseThrow(() -> failed);
+            return withNewPositions(primary, connection);
+        }
+    }
 
-/** Any role can queue an exclusive lock on a view or catalog. What the pg_rpo guard and the synchronous set need comes from functions alone. */
-private static PostgresReport withNewPositions(PostgresReport primary, Connection connection) throws SQLException {
-try (var statement = connection.createStatement()) {
-statement.execute("EXECUTE matriarch_standbys");
-var standbys = standbys(statement);
-var position = Lsn.parse(Sql.values(connection, "EXECUTE matriarch_position").getFirst());
-return new PostgresReport(primary.state(), primary.role(), primary.system(), primary.timeline(), Optional.of(position), primary.replayed(), primary.upstream(), standbys, primary.version(), primary.failure(), primary.supplies(), primary.parameters(), primary.replay(), primary.quarantined());
-}
-}
+    /** Any role can queue an exclusive lock on a view or catalog. What the pg_rpo guard and the synchronous set need comes from functions alone. */
+    private static PostgresReport withNewPositions(PostgresReport primary, Connection connection) throws SQLException {
+        try (var statement = connection.createStatement()) {
+            statement.execute("EXECUTE matriarch_standbys");
+            var standbys = standbys(statement);
+            var position = Lsn.parse(
+                    Sql.values(connection, "EXECUTE matriarch_position").getFirst());
+            return new PostgresReport(
+                    primary.state(),
+                    primary.role(),
+                    primary.system(),
+                    primary.timeline(),
+                    Optional.of(position),
+                    primary.replayed(),
+                    primary.upstream(),
+                    standbys,
+                    primary.version(),
+                    primary.failure(),
+                    primary.supplies(),
+                    primary.parameters(),
+                    primary.replay(),
+                    primary.quarantined());
+        }
+    }
 
-private static List<StandbyLink> standbys(Statement statement) throws SQLException {
-var links = new ArrayList<StandbyLink>();
-try (var result = statement.getResultSet()) { while (result.next()) { links.add(standby(result)); } }
-return links;
-}
+    private static List<StandbyLink> standbys(Statement statement) throws SQLException {
+        var links = new ArrayList<StandbyLink>();
+        try (var result = statement.getResultSet()) {
+            while (result.next()) {
+                links.add(standby(result));
+            }
+        }
+        return links;
+    }
 
-private PostgresReport complete(Connection connection) throws SQLException {
+    private PostgresReport complete(Connection connection) throws SQLException {
         try (var statement = connection.createStatement()) {
             if (!prepared.equals(Optional.of(connection))) {
-                last = Optional.empty(); statement.execute(PREPARE);
+                last = Optional.empty();
+                statement.execute(PREPARE);
                 prepared = Optional.of(connection);
             }
             silence.asking();

@@ -10,7 +10,6 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.testing.Eventually;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -51,7 +50,8 @@ class UserLocksIT {
                 var admin = herd.member(1).superuser()) {
             var primary = herd.member(1);
             var before = primary.report().position().orElseThrow();
-Sql.values(admin, "BEGIN; LOCK pg_stat_wal_receiver"); assertDone(primary.server().commit()); 
+            Sql.values(admin, "BEGIN; LOCK pg_stat_wal_receiver");
+            assertDone(primary.server().commit());
 
             assertThat(primary.report().position().orElseThrow()).isGreaterThan(before);
 

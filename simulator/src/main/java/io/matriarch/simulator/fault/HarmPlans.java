@@ -1,10 +1,10 @@
 package io.matriarch.simulator.fault;
 
-import java.util.stream.Stream;
 import io.matriarch.simulator.time.Chance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Draws plans in which only Matriarch's own processes and etcd fail, so that no postmaster may end. */
 final class HarmPlans {
@@ -17,9 +17,12 @@ final class HarmPlans {
             FaultKind.ETCD_QUORUM_LOST,
             FaultKind.CUT_FROM_ETCD);
 
-    static final List<FaultKind> KINDS = Stream.concat(SHORT.stream(), Stream.of(FaultKind.PAUSE, FaultKind.ORCHESTRATORS_DOWN, FaultKind.ORCHESTRATORS_FROZEN)).toList();
+    static final List<FaultKind> KINDS = Stream.concat(
+                    SHORT.stream(),
+                    Stream.of(FaultKind.PAUSE, FaultKind.ORCHESTRATORS_DOWN, FaultKind.ORCHESTRATORS_FROZEN))
+            .toList();
 
-/** By then the synchronous standbys of a new cluster are settled. */
+    /** By then the synchronous standbys of a new cluster are settled. */
     private static final Duration FROM = Duration.ofSeconds(5);
 
     private static final Duration LONGEST = Duration.ofSeconds(15);
@@ -29,7 +32,10 @@ final class HarmPlans {
     static List<PlannedFault> draw(Chance chance, Duration room, boolean quorum) {
         var draw = new Draw(chance.of("plan harm"), false, room);
         var at = draw.moment(FROM, FROM.plusSeconds(2));
-        var rest = room.minus(at); if (rest.compareTo(LONGEST) < 0) { return List.of(new PlannedFault(Duration.ZERO, room, new Fault.AgentFrozen(Target.LEADER))); }
+        var rest = room.minus(at);
+        if (rest.compareTo(LONGEST) < 0) {
+            return List.of(new PlannedFault(Duration.ZERO, room, new Fault.AgentFrozen(Target.LEADER)));
+        }
         var orchestrators = draw.coin() ? new Fault.OrchestratorsDown() : new Fault.OrchestratorsFrozen();
         if (quorum && draw.index(3) == 0) {
             var agents = draw.coin() ? new Fault.AgentBroken(Target.ALL) : new Fault.AgentFrozen(Target.ALL);

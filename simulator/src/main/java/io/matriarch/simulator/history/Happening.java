@@ -69,8 +69,8 @@ public sealed interface Happening {
 
     /** It would no more. */
     record CeasedToBeWritable(InstanceId instance, String why) implements Happening {
-public static final String FROZEN = "frozen by the watchdog process";
-}
+        public static final String FROZEN = "frozen by the watchdog process";
+    }
 
     /** Processes ended, of themselves or not. */
     record ServerEnded(InstanceId instance, String why) implements Happening {}

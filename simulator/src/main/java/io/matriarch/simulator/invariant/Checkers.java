@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-import io.matriarch.simulator.invariant.internal.lease.FreezesEnd;
 import io.matriarch.simulator.history.Bounds;
 import io.matriarch.simulator.history.DecisionOrder;
 import io.matriarch.simulator.history.Happening;
@@ -32,6 +31,7 @@ import io.matriarch.simulator.invariant.internal.journal.EtcdIsQuotedRight;
 import io.matriarch.simulator.invariant.internal.journal.EventsSayWhatIsSo;
 import io.matriarch.simulator.invariant.internal.journal.OneWriterPerSequenceNumber;
 import io.matriarch.simulator.invariant.internal.journal.ReplayIsLiveState;
+import io.matriarch.simulator.invariant.internal.lease.FreezesEnd;
 import io.matriarch.simulator.invariant.internal.lease.GivingWayIsForGood;
 import io.matriarch.simulator.invariant.internal.lease.KeyBeforePromotion;
 import io.matriarch.simulator.invariant.internal.lease.KeysAreGivenBack;
@@ -226,7 +226,8 @@ public final class Checkers implements History.Listener {
                 new CopiesAreTheLastResort(scene, verdicts),
                 new PromotionsShareNoTimeline(verdicts),
                 new AgentsAreNeverMissing(scene, verdicts),
-                new KillsHaveCauses(scene, verdicts), new FreezesEnd(scene, verdicts, bounds.rto()),
+                new KillsHaveCauses(scene, verdicts),
+                new FreezesEnd(scene, verdicts, bounds.rto()),
                 new PostmastersOutliveOurFaults(scene, verdicts, bounds.rto()),
                 new WritableOnlyUnderAuthority(scene, windows, vouches, revocations, verdicts),
                 new GivingWayIsForGood(scene, verdicts),

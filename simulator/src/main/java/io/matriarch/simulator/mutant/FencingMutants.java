@@ -68,7 +68,8 @@ final class FencingMutants {
                         "the watchdog process is told when the write deadline is extended, but not when it is shortened",
                         drawn("machine-stalled"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        replaceCall("agent.Turn#end", "java.util.Optional#equals", HOOKS + "isNoLater"), skipCall("agent.Turn#deadlinePassed", "agent.Turn#restartDeadline")),
+                        replaceCall("agent.Turn#end", "java.util.Optional#equals", HOOKS + "isNoLater"),
+                        skipCall("agent.Turn#deadlinePassed", "agent.Turn#restartDeadline")),
                 mutant(
                         "killed-for-a-switchover",
                         "a healthy primary is killed as soon as a switchover starts",
@@ -95,7 +96,8 @@ final class FencingMutants {
                         "a restarted agent that cannot learn the remaining lease time grants a primary the full grace period",
                         kept("agent-and-deadman-killed"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        callYields("agent.Holding#grace", "java.util.Optional#isPresent", FALSE), callYields("agent.WriteDeadline#found", "java.util.Optional#isEmpty", FALSE)),
+                        callYields("agent.Holding#grace", "java.util.Optional#isPresent", FALSE),
+                        callYields("agent.WriteDeadline#found", "java.util.Optional#isEmpty", FALSE)),
                 mutant(
                         "lease-not-remembered",
                         "a restarted agent forgets its lease and never releases the leader key",
@@ -238,7 +240,8 @@ final class FencingMutants {
     /** It is to lead in the first epoch as far as it knows, reaches etcd again, and the leader of the second has just died. */
     private static Exposure anOldLeaderThatNobodyCanTell() {
         return strike(0.5, 1, 44, new Fault.CutFromOrchestrators(Target.LEADER))
-                .and(1.1, 1.5, 24, new Fault.CutFromEtcd(Target.LEADER)).and(27, 30, 20, new Fault.HostCrashed(Target.LEADER));
+                .and(1.1, 1.5, 24, new Fault.CutFromEtcd(Target.LEADER))
+                .and(27, 30, 20, new Fault.HostCrashed(Target.LEADER));
     }
 
     private static Mutant mutant(

@@ -10,7 +10,8 @@ final class KnownMutants {
 
     static List<Mutant> all() {
         return Stream.of(
-                        FencingMutants.all(), WatchdogMutants.all(),
+                        FencingMutants.all(),
+                        WatchdogMutants.all(),
                         ElectionMutants.all(),
                         ProtocolMutants.all(),
                         TellingMutants.all(),

@@ -83,9 +83,13 @@ public final class LeaseHooks {
         return nanos + FOR_GOOD_NANOS;
     }
 
-/** What has happened is not noticed. */
-public static boolean unnoticed(boolean happened) { return false; }
+    /** What has happened is not noticed. */
+    public static boolean unnoticed(boolean happened) {
+        return false;
+    }
 
-/** The watchdog process is taken to rest, whatever it says. */
-public static Vigil resting(Vigil found) { return new Vigil.Rest(); }
+    /** The watchdog process is taken to rest, whatever it says. */
+    public static Vigil resting(Vigil found) {
+        return new Vigil.Rest();
+    }
 }

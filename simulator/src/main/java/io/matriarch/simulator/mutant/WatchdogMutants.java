@@ -1,22 +1,20 @@
 package io.matriarch.simulator.mutant;
 
-import java.util.stream.Stream;
 import static io.matriarch.simulator.mutant.Constants.FALSE;
 import static io.matriarch.simulator.mutant.Constants.TRUE;
-import static io.matriarch.simulator.mutant.Constants.ZERO;
 import static io.matriarch.simulator.mutant.Exposure.drawn;
-import static io.matriarch.simulator.mutant.Exposure.kept;
+import static io.matriarch.simulator.mutant.Exposure.inQuorumMode;
 import static io.matriarch.simulator.mutant.Exposure.strike;
 import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutant.Mutation.callYields;
 import static io.matriarch.simulator.mutant.Mutation.mapArgument;
-import static io.matriarch.simulator.mutant.Mutation.replaceCall;
 import static io.matriarch.simulator.mutant.Mutation.skipCall;
+
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
-import static io.matriarch.simulator.mutant.Exposure.inQuorumMode;
+import java.util.stream.Stream;
 
 /** Bugs in freezing a primary, and in waiving its write deadline. */
 final class WatchdogMutants {
@@ -35,30 +33,91 @@ final class WatchdogMutants {
 
     private static List<Mutant> ofFreezing() {
         var shortAbsence = strike(2, 5, 14, new Fault.AgentBroken(Target.LEADER));
-        var outOfReach = strike(1, 1, 43, new Fault.CutFromOrchestrators(Target.LEADER)).and(2, 2, 42, new Fault.AgentFrozen(Target.LEADER));
+        var outOfReach = strike(1, 1, 43, new Fault.CutFromOrchestrators(Target.LEADER))
+                .and(2, 2, 42, new Fault.AgentFrozen(Target.LEADER));
         return List.of(
-                mutant("killed-instead-of-frozen", "the watchdog process kills at the write deadline", shortAbsence, HARM, alwaysReturn(RULE + "isTimeToKill", TRUE)),
-                mutant("never-thawed", "a frozen primary stays frozen although its agent has the leader key again", shortAbsence, HARM, alwaysReturn(DEADLINE + "mayThaw", FALSE)),
-                mutant("frozen-primary-not-waited-for", "a frozen primary is replaced as soon as its lease has expired", shortAbsence, HARM, alwaysReturn("failover.SilentAgent#isFrozenTooLong", TRUE)),
-                mutant("frozen-for-ever", "the watchdog process never kills a frozen server", outOfReach, Invariant.NO_OPERATION_STUCK, alwaysReturn(RULE + "isTimeToKill", FALSE)),
-                mutant("continued-and-not-killed", "a frozen server runs on after another program's SIGCONT", outOfReach.and(14, 24, 1, new Fault.PostmasterHung(Target.ALL)), UNFENCED,
-                        mapArgument("simulator.world.node.VirtualDeadman#serverContinued", RULE + "at", 2, "simulator.mutant.LeaseHooks#unnoticed")),
-                mutant("thawed-by-a-new-agent", "a new agent thaws a primary for its grace period, without asking etcd", shortAbsence.and(1, 1, 30, new Fault.CutFromEtcd(Target.LEADER)).whileOneIsNotHeard(), UNFENCED,
-                        mapArgument("simulator.world.node.VirtualAgent#begin", "agent.AgentState#initial", 2, "simulator.mutant.LeaseHooks#resting")));
+                mutant(
+                        "killed-instead-of-frozen",
+                        "the watchdog process kills at the write deadline",
+                        shortAbsence,
+                        HARM,
+                        alwaysReturn(RULE + "isTimeToKill", TRUE)),
+                mutant(
+                        "never-thawed",
+                        "a frozen primary stays frozen although its agent has the leader key again",
+                        shortAbsence,
+                        HARM,
+                        alwaysReturn(DEADLINE + "mayThaw", FALSE)),
+                mutant(
+                        "frozen-primary-not-waited-for",
+                        "a frozen primary is replaced as soon as its lease has expired",
+                        shortAbsence,
+                        HARM,
+                        alwaysReturn("failover.SilentAgent#isFrozenTooLong", TRUE)),
+                mutant(
+                        "frozen-for-ever",
+                        "the watchdog process never kills a frozen server",
+                        outOfReach,
+                        Invariant.NO_OPERATION_STUCK,
+                        alwaysReturn(RULE + "isTimeToKill", FALSE)),
+                mutant(
+                        "continued-and-not-killed",
+                        "a frozen server runs on after another program's SIGCONT",
+                        outOfReach.and(14, 24, 1, new Fault.PostmasterHung(Target.ALL)),
+                        UNFENCED,
+                        mapArgument(
+                                "simulator.world.node.VirtualDeadman#serverContinued",
+                                RULE + "at",
+                                2,
+                                "simulator.mutant.LeaseHooks#unnoticed")),
+                mutant(
+                        "thawed-by-a-new-agent",
+                        "a new agent thaws a primary for its grace period, without asking etcd",
+                        shortAbsence
+                                .and(1, 1, 30, new Fault.CutFromEtcd(Target.LEADER))
+                                .whileOneIsNotHeard(),
+                        UNFENCED,
+                        mapArgument(
+                                "simulator.world.node.VirtualAgent#begin",
+                                "agent.AgentState#initial",
+                                2,
+                                "simulator.mutant.LeaseHooks#resting")));
     }
 
     private static List<Mutant> ofWaivers() {
-        var allStall = inQuorumMode(strike(5, 5, 10, new Fault.AgentFrozen(Target.ALL)).and(5, 5, 39, new Fault.OrchestratorsDown()).and(5, 5, 54, new Fault.EtcdFrozen()));
+        var allStall = inQuorumMode(strike(5, 5, 10, new Fault.AgentFrozen(Target.ALL))
+                .and(5, 5, 39, new Fault.OrchestratorsDown())
+                .and(5, 5, 54, new Fault.EtcdFrozen()));
         return List.of(
-                mutant("deadline-never-waived", "a primary in quorum mode does not outlive its agent", allStall, HARM, alwaysReturn(DEADLINE + "waiver", Constants.EMPTY)),
-                mutant("no-heartbeat-after-waking", "an agent that wakes freezes its primary before it has tried a heartbeat write", allStall, HARM, skipCall("agent.Singing#discardPause", DEADLINE + "agentWoke")),
-                mutant("waived-with-the-empty-set", "the watchdog process rests while the empty set is in force", drawn("durability-changed"), UNFENCED, callYields(DEADLINE + "synchronousStandbys", "java.util.List#contains", FALSE)),
-                mutant("empty-set-before-the-deadline", "the empty set is recorded before the watchdog process is armed",
-                        inQuorumMode(strike(5, 5, 0, new Fault.DeadmanKilled(Target.LEADER)).and(5, 5.1, 10, new Fault.DurabilityChanged())), UNFENCED,
+                mutant(
+                        "deadline-never-waived",
+                        "a primary in quorum mode does not outlive its agent",
+                        allStall,
+                        HARM,
+                        alwaysReturn(DEADLINE + "waiver", Constants.EMPTY)),
+                mutant(
+                        "no-heartbeat-after-waking",
+                        "an agent that wakes freezes its primary before it has tried a heartbeat write",
+                        allStall,
+                        HARM,
+                        skipCall("agent.Singing#discardPause", DEADLINE + "agentWoke")),
+                mutant(
+                        "waived-with-the-empty-set",
+                        "the watchdog process rests while the empty set is in force",
+                        drawn("durability-changed"),
+                        UNFENCED,
+                        callYields(DEADLINE + "synchronousStandbys", "java.util.List#contains", FALSE)),
+                mutant(
+                        "empty-set-before-the-deadline",
+                        "the empty set is recorded before the watchdog process is armed",
+                        inQuorumMode(strike(5, 5, 0, new Fault.DeadmanKilled(Target.LEADER))
+                                .and(5, 5.1, 10, new Fault.DurabilityChanged())),
+                        UNFENCED,
                         callYields("agent.Acknowledgements#pursue", DEADLINE + "isBeingArmed", FALSE)));
     }
 
-    private static Mutant mutant(String name, String wrong, Exposure exposure, Invariant expected, Mutation... mutations) {
+    private static Mutant mutant(
+            String name, String wrong, Exposure exposure, Invariant expected, Mutation... mutations) {
         return new Mutant(name, Family.FENCING_AND_LEASE, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
     }
 }

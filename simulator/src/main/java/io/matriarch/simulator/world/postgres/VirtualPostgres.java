@@ -129,7 +129,8 @@ public final class VirtualPostgres {
             case ServerWork.Converge() -> lifecycle.converge(settings, done);
             case ServerWork.Checkpoint(var endsFile) ->
                 agent.after(endsFile ? busyNanos() : 0, () -> lifecycle.checkpoint(done));
-            case ServerWork.Clone(var source, var leader) -> copies.cloneFrom(directories.hasRolledBackData() ? leader : source, leader, progress, done);
+            case ServerWork.Clone(var source, var leader) ->
+                copies.cloneFrom(directories.hasRolledBackData() ? leader : source, leader, progress, done);
             case ServerWork.Rewind(var leader) -> copies.rewind(leader, done);
             case ServerWork.DiscardReplaced() -> copies.discardReplaced(done);
             case ServerWork.DeleteData() -> copies.deleteData(directories, done);

@@ -269,7 +269,8 @@ class NodeTest {
     }
 
     private Duration fencedAfter(long since) {
-        return Duration.ofNanos(world.when(since, happening -> happening instanceof Happening.CeasedToBeWritable) - since);
+        return Duration.ofNanos(
+                world.when(since, happening -> happening instanceof Happening.CeasedToBeWritable) - since);
     }
 
     private long kills(long since) {

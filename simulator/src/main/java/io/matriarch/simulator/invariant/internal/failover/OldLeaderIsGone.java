@@ -179,15 +179,16 @@ public final class OldLeaderIsGone implements Checker {
     }
 
     /** The orchestrator's clock runs up to a tenth fast while it follows a wall clock that was set. */
-private boolean isAgentLongAbsent() {
-var bounds = Bounds.of(scene.journal().orElseThrow().settings());
-var terms = Terms.of(bounds);
-var withoutKey = bounds.rto().minus(terms.promotion()).minus(terms.lease().ttl());
-var gone = scene.keyGoneNanos(decisions.certainNanos());
-return gone > 0 && decisions.lastNanos() - gone >= withoutKey.toNanos() * 9 / 10;
-}
+    private boolean isAgentLongAbsent() {
+        var bounds = Bounds.of(scene.journal().orElseThrow().settings());
+        var terms = Terms.of(bounds);
+        var withoutKey =
+                bounds.rto().minus(terms.promotion()).minus(terms.lease().ttl());
+        var gone = scene.keyGoneNanos(decisions.certainNanos());
+        return gone > 0 && decisions.lastNanos() - gone >= withoutKey.toNanos() * 9 / 10;
+    }
 
-/** Parameters that were declared go round all the same. Agents are bound only by a pause in etcd ({@link io.matriarch.simulator.invariant.internal.journal.DecisionsReachTheJournal}). */
+    /** Parameters that were declared go round all the same. Agents are bound only by a pause in etcd ({@link io.matriarch.simulator.invariant.internal.journal.DecisionsReachTheJournal}). */
     private void judgePause(long atNanos, InstanceId from, Grounds grounds) {
         if (!grounds.ordered()
                 && !scene.forks().isByAgent()

@@ -28,7 +28,8 @@ public final class FreezesEnd implements Checker {
 
     @Override
     public void on(long atNanos, Happening happening) {
-        if (happening instanceof Happening.CeasedToBeWritable(var instance, var why) && why.equals(Happening.CeasedToBeWritable.FROZEN)) {
+        if (happening instanceof Happening.CeasedToBeWritable(var instance, var why)
+                && why.equals(Happening.CeasedToBeWritable.FROZEN)) {
             frozenSince.put(instance, atNanos);
         } else if (happening instanceof Happening.BecameWritable became) {
             ended(atNanos, became.instance());
@@ -39,14 +40,21 @@ public final class FreezesEnd implements Checker {
 
     private void ended(long atNanos, InstanceId instance) {
         var since = frozenSince.remove(instance);
-        if (since != null && atNanos - since > rto.toNanos() && scene.troubles().all().stream().noneMatch(FreezesEnd::prolongs)) {
-            verdicts.violated(Invariant.NO_OPERATION_STUCK, atNanos, "%s was frozen for longer than pg_rto".formatted(instance));
+        if (since != null
+                && atNanos - since > rto.toNanos()
+                && scene.troubles().all().stream().noneMatch(FreezesEnd::prolongs)) {
+            verdicts.violated(
+                    Invariant.NO_OPERATION_STUCK, atNanos, "%s was frozen for longer than pg_rto".formatted(instance));
         }
     }
 
     /** An operator's command may pause the cluster, and the other faults stop the watchdog or its clock. */
     private static boolean prolongs(Trouble trouble) {
         var fault = trouble.fault();
-        return fault instanceof Fault.Pause || fault instanceof Fault.Command || fault instanceof Fault.DeadmanKilled || fault instanceof Fault.MachineStalled || fault instanceof Fault.ClockRate;
+        return fault instanceof Fault.Pause
+                || fault instanceof Fault.Command
+                || fault instanceof Fault.DeadmanKilled
+                || fault instanceof Fault.MachineStalled
+                || fault instanceof Fault.ClockRate;
     }
 }

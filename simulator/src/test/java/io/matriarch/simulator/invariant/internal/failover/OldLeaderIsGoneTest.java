@@ -1,16 +1,15 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
-import java.util.List;
-import io.matriarch.protocol.cluster.StandbySet;
-import io.matriarch.protocol.cluster.StandbyRecord;
-import io.matriarch.protocol.event.RevocationStarted;
 import static io.matriarch.simulator.invariant.Story.A;
 import static io.matriarch.simulator.invariant.Story.B;
 import static io.matriarch.simulator.invariant.Story.ORCHESTRATOR;
 
 import io.matriarch.node.NodeConnector.FenceOutcome;
 import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.ClusterPaused;
+import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
@@ -21,6 +20,7 @@ import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Story;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OldLeaderIsGoneTest {
@@ -196,14 +196,25 @@ class OldLeaderIsGoneTest {
         return story.persists(new SwitchoverLeaderStopped(story.operation(), A, new Lsn(100), story.now()));
     }
 
-@Test
-void aStreamingStandbyIsDetachedOnlyLongAfterTheLeaseHasExpired() {
-detached(cutOff(), 60).violates(RULE, "still receives WAL");
-detached(cutOff().losesKey(A), 38).violates(RULE, "still receives WAL");
-detached(cutOff().losesKey(A), 40).keeps(RULE);
-}
+    @Test
+    void aStreamingStandbyIsDetachedOnlyLongAfterTheLeaseHasExpired() {
+        detached(cutOff(), 60).violates(RULE, "still receives WAL");
+        detached(cutOff().losesKey(A), 38).violates(RULE, "still receives WAL");
+        detached(cutOff().losesKey(A), 40).keeps(RULE);
+    }
 
-private static Story detached(Story story, int second) { story.at(second).hearsStreaming(B, 100, Duration.ofMillis(200)).at(second + 0.5);
-return story.persists(new RevocationStarted(story.operation(), new Epoch(2), A, StandbyRecord.settled(new Epoch(1), StandbySet.of(List.of(B))), 9, "no agent", story.now(), story.now(), List.of(unreachable(story)), story.now()));
-}
+    private static Story detached(Story story, int second) {
+        story.at(second).hearsStreaming(B, 100, Duration.ofMillis(200)).at(second + 0.5);
+        return story.persists(new RevocationStarted(
+                story.operation(),
+                new Epoch(2),
+                A,
+                StandbyRecord.settled(new Epoch(1), StandbySet.of(List.of(B))),
+                9,
+                "no agent",
+                story.now(),
+                story.now(),
+                List.of(unreachable(story)),
+                story.now()));
+    }
 }
