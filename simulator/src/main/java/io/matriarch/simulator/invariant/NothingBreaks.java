@@ -1,5 +1,7 @@
 package io.matriarch.simulator.invariant;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.Happening;
@@ -11,7 +13,7 @@ import java.util.Map;
 /**
  * No exception ends an agent or the cluster's actor: both would start again and hide a bug. A journal that does not answer ends the
  * actor by design; its host starts it again. Nor does an agent set about two things at a time that change its server: one would break what
- * the other has made.
+ * the other has made. Only the synchronous set may change during work on the catalog or the configuration.
  */
 final class NothingBreaks implements Checker {
 
@@ -20,7 +22,7 @@ final class NothingBreaks implements Checker {
     private static final String BY_THE_JOURNAL = "JournalFailureException";
 
     private final Verdicts verdicts;
-    private final Map<InstanceId, ServerWork> underWay = new HashMap<>();
+    private final Map<InstanceId, List<ServerWork>> underWay = new HashMap<>();
 
     NothingBreaks(Verdicts verdicts) {
         this.verdicts = verdicts;
@@ -29,12 +31,11 @@ final class NothingBreaks implements Checker {
     @Override
     public void on(long atNanos, Happening happening) {
         if (happening instanceof Happening.WorkBegun(var instance, var work, var _) && !work.runsBeside()) {
-            var other = underWay.put(instance, work);
-            if (other != null) {
-                violated(atNanos, "%s starts on %s while %s is running".formatted(name(work), instance, name(other)));
-            }
+            var running = underWay.computeIfAbsent(instance, _ -> new ArrayList<>());
+running.stream().filter(other -> !mayStartDuring(work, other)).forEach(other -> violated(atNanos, "%s starts on %s while %s is running".formatted(name(work), instance, name(other))));
+running.add(work);
         } else if (happening instanceof Happening.WorkEnded(var instance, var work, var _)) {
-            underWay.remove(instance, work);
+            underWay.getOrDefault(instance, new ArrayList<>()).remove(work);
         } else if (happening instanceof Happening.AgentEnded(var instance, var why)) {
             // Its successor waits for what it left.
             underWay.remove(instance);
@@ -48,7 +49,9 @@ final class NothingBreaks implements Checker {
         }
     }
 
-    private static String name(ServerWork work) {
+    private static boolean mayStartDuring(ServerWork work, ServerWork other) { return work instanceof ServerWork.Count && (other instanceof ServerWork.Converge || other instanceof ServerWork.Reconfigure); }
+
+private static String name(ServerWork work) {
         return work.getClass().getSimpleName();
     }
 
