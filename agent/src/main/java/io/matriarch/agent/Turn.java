@@ -79,6 +79,10 @@ final class Turn {
     private final boolean wrote;
     private final long toldFreezeNanos;
     private boolean toBeGuarded;
+
+/** Whether the watchdog may have another order than {@link #deadline} says, as one from the previous agent. */
+private boolean orderIsDue;
+
     private long lastId;
     private long seed;
     private long wakeAt;
@@ -110,7 +114,7 @@ final class Turn {
         guarded = state.guardedNanos();
         wrote = state.server().mayWrite();
         toldFreezeNanos = state.server().deadline().freezeNanos();
-        lastId = state.lastId();
+        lastId = state.lastId(); orderIsDue = lastId == 0;
         seed = state.seed();
         quietUntil = now + LONGEST_SLEEP.toNanos();
         wakeAt = quietUntil;
@@ -121,7 +125,7 @@ final class Turn {
                 ? Optional.of(server.deadline().frozenSince().orElseGet(this::authorityNanos))
                 : Optional.<Long>empty();
         var freezeNanos = server.deadline().freezeNanos();
-        if (!moved.equals(deadline) || (moved.isPresent() && freezeNanos != toldFreezeNanos)) {
+        if (orderIsDue || !moved.equals(deadline) || (moved.isPresent() && freezeNanos != toldFreezeNanos)) {
             actFirst(new Action.MoveDeadline(moved, freezeNanos));
         }
         // The first deadline of a server that was found running counts before the deadman has heard of it, and is not
@@ -186,7 +190,7 @@ final class Turn {
     }
 
     /** The next deadline counts before it is acknowledged, like the first one of a server that was found running. */
-    void restartDeadline() {
+    void restartDeadline() { orderIsDue = true;
         deadline = Optional.empty();
         guarded = Optional.empty();
     }

@@ -54,7 +54,9 @@ record WriteDeadline(
                         .filter(_ -> primaryOf.equals(Optional.of(pledge.accepted()))
                                 && pledge.waiver().isEmpty());
         };
-        return new WriteDeadline(primaryOf, frozenSince, false, pledge.waiver(), now, 0);
+        // The previous agent may have died between removing its waiver and arming the watchdog.
+var lastWaiver = pledge.waiver().or(() -> primaryOf.filter(_ -> vigil instanceof Vigil.Rest).map(epoch -> new Waiver(epoch, StandbySet.NONE)));
+return new WriteDeadline(primaryOf, frozenSince, false, lastWaiver, now, 0);
     }
 
     boolean isFrozen() {
