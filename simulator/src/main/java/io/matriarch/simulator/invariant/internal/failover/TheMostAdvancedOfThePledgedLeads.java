@@ -1,5 +1,6 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
+import java.util.stream.Stream;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
@@ -191,9 +192,9 @@ public final class TheMostAdvancedOfThePledgedLeads implements Checker {
     }
 
     private boolean isPreferred(String writer, ClusterState state, InstanceSpec other, InstanceId chosen) {
-        return scene.hearsay().orchestratorsOf(writer).stream().allMatch(orchestrator -> {
-            var words = scene.hearsay().known(orchestrator, decisions.certainNanos());
-            var its = words.get(other.id());
+        // The decision may have used a report that came a moment before it.
+var knowledge = scene.hearsay().orchestratorsOf(writer).stream().flatMap(orchestrator -> Stream.of(decisions.certainNanos(), decisions.lastNanos()).map(until -> scene.hearsay().known(orchestrator, until)));
+return knowledge.allMatch(words -> { var its = words.get(other.id());
             var chosens = words.get(chosen);
             return its != null
                     && chosens != null
