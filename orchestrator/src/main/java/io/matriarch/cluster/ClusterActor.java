@@ -148,6 +148,7 @@ public final class ClusterActor
     private final SteadyClock clock;
     private final EventNarrator narrator = new EventNarrator();
     private final AttributionAdapter attributions = new AttributionAdapter();
+    private final WaitingReads reads = new WaitingReads();
     private long lives;
     private long heard;
     private IdleWatch idle;
@@ -198,10 +199,11 @@ public final class ClusterActor
     /** The same for one whose other site may be a cluster of this installation. */
     public static Behavior<Message> create(
             ClusterName name, PersistenceId persistenceId, Surroundings surroundings, SiteCourier.Clusters others) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> Behaviors.<Message>supervise(LooksThroughStash.around(
-                                new ClusterActor(context, timers, name, persistenceId, surroundings, others)))
-                        .onFailure(BehindTheJournalException.class, RECOVER_AGAIN)));
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            var actor = new ClusterActor(context, timers, name, persistenceId, surroundings, others);
+            return Behaviors.supervise(LooksThroughStash.around(Behaviors.intercept(() -> actor.reads, actor)))
+                    .onFailure(BehindTheJournalException.class, RECOVER_AGAIN);
+        }));
     }
 
     @Override
@@ -244,7 +246,7 @@ public final class ClusterActor
     }
 
     private ReplyEffect<ClusterEvent, ClusterState> onMessage(ClusterState state, Message message) {
-        if (!(message instanceof GetView)) {
+        if (message instanceof GetView) { reads.answered(); } else {
             idle.end().ifPresent(latest -> {
                 seen = latest;
                 skipCalendarToNow(state);
@@ -318,6 +320,7 @@ public final class ClusterActor
      */
     private void begin() {
         lives++;
+        reads.reset();
         seen = Observations.none(clock.instant());
         caughtUpTo = lastSequenceNumber(context);
         heard = 0;

@@ -1,5 +1,7 @@
 package io.matriarch.cluster;
 
+import akka.persistence.testkit.ProcessingResult;
+import java.util.concurrent.CompletableFuture;
 import static io.matriarch.testing.Scene.CLUSTER;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -68,6 +70,27 @@ class ClusterActorTest {
     void stop() {
         kit.shutdownTestKit();
     }
+
+    @Test
+void survivesAFloodOfReadsBehindASlowJournalWrite() {
+ var written = new CompletableFuture<ProcessingResult>();
+ journal.withPolicy((_, operation) -> operation instanceof WriteEvents ? written.orTimeout(10, TimeUnit.SECONDS).join() : ProcessingSuccess.getInstance());
+ var cluster = start();
+ var view = kit.<ClusterView>createTestProbe();
+ cluster.tell(new ClusterActor.GetView(view.getRef()));
+ view.receiveMessage(java.time.Duration.ofSeconds(10));
+
+ cluster.tell(new ClusterActor.Execute(new ClusterCommand.Apply(Scene.declaration()), kit.system().ignoreRef()));
+ for (var read = 0; read < 4_000; read++) {
+   cluster.tell(new ClusterActor.GetView(view.getRef()));
+ }
+ written.complete(ProcessingSuccess.getInstance());
+
+ view.receiveSeveralMessages(WaitingReads.LIMIT, java.time.Duration.ofSeconds(10));
+ view.expectNoMessage();
+ cluster.tell(new ClusterActor.GetView(view.getRef()));
+ assertThat(view.receiveMessage().state().instances()).hasSize(3);
+}
 
     @Test
     void recordsTheBootstrapBeforeAnyAgentHearsOfIt() {
