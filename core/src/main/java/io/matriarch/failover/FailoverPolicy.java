@@ -60,9 +60,13 @@ public final class FailoverPolicy {
             case LeaderCondition.Working _ -> new Assessment.Nothing();
             case LeaderCondition.Stopped stopped -> beforeAll(condition).orElseGet(() -> rule().whenStopped(stopped));
             case LeaderCondition.Unhealthy unhealthy ->
-                beforeAll(condition).orElseGet(() -> rule().whenUnhealthy(unhealthy));
-            case LeaderCondition.Unreachable gone -> beforeAll(condition).orElseGet(() -> rule().whenUnreachable(gone));
+                beforeAll(condition).orElseGet(() -> delayed(rule().whenUnhealthy(unhealthy), condition));
+            case LeaderCondition.Unreachable gone -> beforeAll(condition).orElseGet(() -> delayed(rule().whenUnreachable(gone), condition));
         };
+    }
+
+    private Assessment delayed(Assessment answer, LeaderCondition condition) {
+        return new DelayedFailover(state, leader, seen, timings, now).applyTo(answer, condition);
     }
 
     /** The quorum rule also holds after a change to async mode for as long as commits wait for standbys: until then the lease proves nothing. */

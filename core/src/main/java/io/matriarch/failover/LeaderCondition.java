@@ -141,7 +141,10 @@ public sealed interface LeaderCondition {
         var deserted = report.commitsWait() && new SynchronousStandbys(state, leader, seen, timings, now).isDeserted();
         var full = server.isWritable() && Room.isOnlyElsewhere(state, leader.instance(), seen);
         if (leads(state, report) && !deserted && !full) {
-            return new Well();
+            // One late report of a standby must not end the suspicion, or pg_failover_delay would begin again.
+            return report.commitsWait() && new DelayedFailover(state, leader, seen, timings, now).isRunning()
+                    ? new Working()
+                    : new Well();
         }
         if ((isBeingRestarted(state, leader, seen, timings, now) || isBeingCloned(state, leader))
                 && !hasLostItsLease(report, seen, timings, now)) {

@@ -1,5 +1,8 @@
 package io.matriarch.failover;
 
+import java.time.Duration;
+import io.matriarch.failover.internal.FailoverDelay;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
@@ -66,7 +69,7 @@ public final class RecordedInputs {
                 state.givenUp().filter(_ -> state.change().isPresent() || Confirmation.followsAbortedPromotion(state)),
                 state.majorUpgrade()
                         .filter(upgrade ->
-                                state.change().isPresent() && !upgrade.held().isEmpty()));
+                                state.change().isPresent() && !upgrade.held().isEmpty()), Optional.of(FailoverDelay.of(state.settings())).filter(Duration::isPositive));
     }
 
     private static InstanceState withoutSettings(InstanceState instance) {
@@ -92,13 +95,15 @@ public final class RecordedInputs {
     public static ClusterState state(DecisionInputs inputs) {
         var instances = new TreeMap<InstanceId, InstanceState>();
         inputs.instances().forEach(instance -> instances.put(instance.id(), instance));
+        var named = new TreeMap<String, String>();
+        inputs.failoverDelay().ifPresent(delay -> named.put(NamedSetting.FAILOVER_DELAY.key(), delay.toSeconds() + "s"));
         return new ClusterState(
                 inputs.leader().instance().cluster(),
                 Lifecycle.MANAGED,
                 inputs.zones()
                         .orElse(ZonePolicy.NONE)
                         .declaredIn(new SyncPolicy(true, inputs.syncNodeCount())
-                                .declaredIn(ClusterSettings.defaults().withBounds(inputs.rto(), inputs.rpoBytes()))),
+                                .declaredIn(ClusterSettings.defaults().withBounds(inputs.rto(), inputs.rpoBytes()).withNamed(named))),
                 instances,
                 inputs.epoch(),
                 Optional.of(inputs.leader()),

@@ -1,5 +1,6 @@
 package io.matriarch.testing;
 
+import java.util.Map;
 import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.ClusterReactions;
 import io.matriarch.cluster.Decision;
@@ -226,6 +227,11 @@ public final class Scene {
                         s.databases(),
                         s.etcdEndpoints()),
                 now));
+    }
+
+    public Scene withFailoverDelay(int seconds) {
+        var named = new TreeMap<>(Map.of("pg_failover_delay", seconds + "s"));
+        return happenedQuietly(new io.matriarch.protocol.event.ClusterReconfigured(state.settings().withNamed(named), now));
     }
 
     public Scene paused() {

@@ -1,5 +1,7 @@
 package io.matriarch.explain;
 
+import java.util.Collections;
+import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.cluster.AgentReactions;
 import io.matriarch.cluster.LiveInputs;
 import io.matriarch.failover.Observations;
@@ -48,11 +50,12 @@ final class Forecast {
         return seen;
     }
 
-    /** How long it takes until a primary whose host is gone can no longer write: its lease, or in quorum mode the probes. */
+    /** How long it takes until a primary whose host is gone can no longer write: its lease, or in quorum mode the probes. {@code pg_failover_delay} runs meanwhile. */
     Duration untilFenced() {
-        return state.isQuorum()
+        var soonest = state.isQuorum()
                 ? timings.silence().multipliedBy(5).dividedBy(4)
                 : timings.lease().ttl();
+ return Collections.max(List.of(soonest, FailoverDelay.of(state.settings())));
     }
 
     /** The last decision after the primary's host has vanished. */

@@ -1,5 +1,6 @@
 package io.matriarch.explain;
 
+import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -34,6 +35,7 @@ final class IncidentPhases {
     private static final String WAIT = "wait";
     private static final String PROMOTE = "promote";
     private static final String DETACH = "detach";
+    private static final String DELAY = "for the primary to return within pg_failover_delay";
 
     private IncidentPhases() {}
 
@@ -77,6 +79,7 @@ final class IncidentPhases {
 
     /** A wait that ends in a promotion was the fencing of the old primary. */
     private static Mark named(Mark mark, Mark next) {
+ if (mark.description().equals(DELAY)) { return mark; }
         if (mark.name().equals(WAIT) && next.name().equals(PROMOTE)) {
             return new Mark(
                     mark.at(), "fence", "until the old primary could no longer write and the standbys had reported");
@@ -90,7 +93,8 @@ final class IncidentPhases {
         var at = step.event().at();
         return Optional.ofNullable(
                 switch (step.event()) {
-                    case LeaderSuspected _,
+                    case FailoverDeferred e when e.code().equals(FailoverDelay.CODE) -> new Mark(at, WAIT, DELAY);
+ case LeaderSuspected _,
                             FailoverDeferred _,
                             FailoverAbandoned _,
                             RevocationAbandoned _,

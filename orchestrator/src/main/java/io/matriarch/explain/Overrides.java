@@ -1,5 +1,7 @@
 package io.matriarch.explain;
 
+import io.matriarch.failover.internal.FailoverDelay;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.evidence.DecisionInputs;
@@ -23,11 +25,16 @@ import java.util.stream.Stream;
  * @param words as they were given
  */
 public record Overrides(
-        List<String> words, Optional<Duration> rto, Optional<Long> rpoBytes, List<Tag> tags, ZoneOverrides zones) {
+        List<String> words, Optional<Duration> rto, Optional<Long> rpoBytes, List<Tag> tags, ZoneOverrides zones, Optional<Duration> failoverDelay) {
 
     private static final Pattern TAG = Pattern.compile("(.+?)\\.(?:tags\\.)?(nofailover|nosync|failover_priority)");
     private static final int HIGHEST_PRIORITY = 1_000;
     private static final Duration LONGEST_RTO = Duration.ofHours(1);
+
+    /** Without another failover delay. */
+    public Overrides(List<String> words, Optional<Duration> rto, Optional<Long> rpoBytes, List<Tag> tags, ZoneOverrides zones) {
+        this(words, rto, rpoBytes, tags, zones, Optional.empty());
+    }
 
     /** @param value of a boolean tag, 1 or 0 */
     record Tag(InstanceId instance, String name, int value) {
@@ -64,6 +71,7 @@ public record Overrides(
     public static Overrides parse(ClusterName cluster, String text) {
         var words = Stream.of(text.split(",", -1)).map(String::strip).toList();
         var rto = Optional.<Duration>empty();
+        var delay = Optional.<Duration>empty();
         var rpo = Optional.<Long>empty();
         var tags = new ArrayList<Tag>();
         var zones = ZoneOverrides.NONE;
@@ -81,10 +89,11 @@ public record Overrides(
                             .orElseThrow(() ->
                                     new IllegalArgumentException("pg_rpo must be a size, such as 65536 or 64KB")));
                 case "pg_rto" -> rto = Optional.of(rto(value));
-                default -> tags.add(tag(cluster, parts[0].strip(), value));
+                case "pg_failover_delay" -> delay = Optional.of(NamedSetting.FAILOVER_DELAY.parser().apply(value).orElseThrow(() -> new IllegalArgumentException(NamedSetting.FAILOVER_DELAY.rule())));
+ default -> tags.add(tag(cluster, parts[0].strip(), value));
             }
         }
-        return new Overrides(words, rto, rpo, List.copyOf(tags), zones);
+        return new Overrides(words, rto, rpo, List.copyOf(tags), zones, delay);
     }
 
     private static Duration rto(String value) {
@@ -101,7 +110,7 @@ public record Overrides(
         var match = TAG.matcher(key);
         if (!match.matches() || !match.group(1).matches(Pattern.quote(cluster.value()) + "-[0-9]{1,4}")) {
             throw new IllegalArgumentException(
-                    "expected pg_rpo=SIZE, pg_rto=SECONDS, pg_preferred_zone=ZONE, INSTANCE.zone=ZONE, or a tag nofailover, nosync or failover_priority such as %s.nofailover=true"
+                    "expected pg_rpo=SIZE, pg_rto=SECONDS, pg_failover_delay=SECONDS, pg_preferred_zone=ZONE, INSTANCE.zone=ZONE, or a tag nofailover, nosync or failover_priority such as %s.nofailover=true"
                             .formatted(cluster.instance(2)));
         }
         var instance = InstanceId.parse(match.group(1));
@@ -142,7 +151,7 @@ public record Overrides(
                 return Optional.of("with nosync changed, other standbys would have acknowledged the commits");
             }
         }
-        return zones.obstacle(inputs);
+        return failoverDelay.or(inputs::failoverDelay).flatMap(delay -> FailoverDelay.objection(delay, rto.orElse(inputs.rto()))).or(() -> zones.obstacle(inputs));
     }
 
     DecisionInputs on(DecisionInputs inputs) {
@@ -163,7 +172,7 @@ public record Overrides(
                 Optional.of(zones.on(inputs.zones().orElse(ZonePolicy.NONE))),
                 inputs.syncNodeCount(),
                 inputs.givenUp(),
-                inputs.majorUpgrade());
+                inputs.majorUpgrade(), failoverDelay.or(inputs::failoverDelay));
     }
 
     private InstanceState tagged(InstanceState instance) {

@@ -1,5 +1,6 @@
 package io.matriarch.inventory;
 
+import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.inventory.internal.backup.BackupReader;
 import io.matriarch.inventory.internal.backup.DeclaredBackups;
 import io.matriarch.inventory.internal.backup.OriginReader;
@@ -94,6 +95,9 @@ final class SettingsReader {
                 shared.passwords(),
                 shared.backupSecrets(),
                 shared.baselines());
+        host.get(NamedSetting.FAILOVER_DELAY.key())
+                .ifPresent(value -> FailoverDelay.objection(FailoverDelay.of(settings.settings()), settings.settings().rto())
+                        .ifPresent(rule -> reader.findings().error(value, rule)));
         known.put(values, settings);
         return settings;
     }

@@ -55,6 +55,14 @@ class RiskTest {
     }
 
     @Test
+void theFailoverDelayRunsBesideTheFencing() {
+ assertThat(risk(aQuorumCluster().withFailoverDelay(8)).outageSeconds()).contains(8.3);
+ assertThat(risk(aCluster().withFailoverDelay(8)).outageSeconds()).contains(10.3);
+ assertThat(risk(aCluster().withFailoverDelay(20)).outageSeconds()).contains(20.3);
+ assertThat(codes(risk(aQuorumCluster().withFailoverDelay(20)))).isEmpty();
+}
+
+    @Test
     void namesTheStandbyThatTheFailoverThenPromotes() {
         var scene =
                 aCluster().primaryAt(1, "0/3020000").standbyAt(2, "0/3000000").standbyAt(3, "0/3008000");

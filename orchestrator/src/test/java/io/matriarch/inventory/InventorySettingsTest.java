@@ -1,5 +1,6 @@
 package io.matriarch.inventory;
 
+import io.matriarch.failover.internal.FailoverDelay;
 import static io.matriarch.inventory.Inventories.accepted;
 import static io.matriarch.inventory.Inventories.assertError;
 import static io.matriarch.inventory.Inventories.assertErrors;
@@ -43,6 +44,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class InventorySettingsTest {
+
+    @Test
+void theFailoverDelayHasToFitIntoTheRto() {
+ assertThat(FailoverDelay.of(orders("pg_failover_delay: 20").spec().settings())).hasSeconds(20);
+ assertThat(FailoverDelay.of(orders("pg_failover_delay: 1min", "pg_rto: wide").spec().settings())).hasSeconds(60);
+ assertThat(Inventories.refused(ordersWith("pg_failover_delay: 11s", "pg_rto: 15"))).singleElement().asString()
+   .contains(".yml", "11s", "must be at most 10 s, which is pg_rto (15 s) less 5 s for a promotion");
+}
 
     @Test
     void takesTheDefaultsForWhatIsNotDeclared() {
@@ -325,7 +334,7 @@ class InventorySettingsTest {
             strings = {
                 "pg_rto: 8",
                 "pg_rto: 3601",
-                "pg_rto: soon",
+                "pg_rto: soon", "pg_failover_delay: 21", "pg_failover_delay: -1", "pg_failover_delay: 1500ms", "pg_failover_delay: 99999999999999999999",
                 "pg_rpo: -1",
                 "pg_rpo: 1XB",
                 "pg_conf: [oltp.yml]",

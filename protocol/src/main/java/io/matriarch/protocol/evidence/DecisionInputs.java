@@ -29,6 +29,7 @@ import java.util.Optional;
  * @param syncNodeCount {@code pg_sync_node_count}, where it is declared
  * @param givenUp the WAL that earlier decisions have given up; recorded only with {@code change}, and after an aborted promotion
  * @param majorUpgrade recorded only with {@code change}, while it keeps a member stopped
+ * @param failoverDelay {@code pg_failover_delay}, unless it is 0
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record DecisionInputs(
@@ -48,11 +49,31 @@ public record DecisionInputs(
         Optional<ZonePolicy> zones,
         Optional<Integer> syncNodeCount,
         Optional<GivenUp> givenUp,
-        Optional<MajorUpgrade> majorUpgrade) {
+        Optional<MajorUpgrade> majorUpgrade, Optional<Duration> failoverDelay) {
 
     public DecisionInputs {
         instances = List.copyOf(instances);
     }
+
+    /** Without a failover delay. */
+    public DecisionInputs(
+        Duration rto,
+        long rpoBytes,
+        Epoch epoch,
+        Leadership leader,
+        List<InstanceState> instances,
+        StandbySet standbys,
+        boolean paused,
+        Optional<SystemIdentifier> system,
+        Optional<UpstreamSpec> upstream,
+        Optional<Suspicion> suspicion,
+        Optional<LeadershipChange> change,
+        Optional<Request> request,
+        Observed observed,
+        Optional<ZonePolicy> zones,
+        Optional<Integer> syncNodeCount,
+        Optional<GivenUp> givenUp,
+        Optional<MajorUpgrade> majorUpgrade) { this(rto, rpoBytes, epoch, leader, instances, standbys, paused, system, upstream, suspicion, change, request, observed, zones, syncNodeCount, givenUp, majorUpgrade, Optional.empty()); }
 
     /** Without WAL that was given up, and without a major upgrade. */
     public DecisionInputs(

@@ -61,6 +61,13 @@ public record NamedSetting<T>(
             "Whether standbys keep copies of users' replication slots, and a switchover waits for them.",
             "true or false",
             NamedSetting::flag);
+    public static final NamedSetting<Duration> FAILOVER_DELAY = declare(
+            "pg_failover_delay",
+            "0",
+            "How long an unreachable primary is waited for; at most `pg_rto` less a promotion, which is 20s by default.",
+            "a time in whole seconds that fits into pg_rto, such as 5 or 5s",
+            text -> between(Duration.ZERO, Duration.ofHours(1)).apply(text).filter(time -> time.toMillisPart() == 0));
+
     public static final NamedSetting<Duration> SWITCHOVER_DRAIN = declare(
             "pg_switchover_drain",
             "5s",
@@ -454,7 +461,7 @@ public record NamedSetting<T>(
     /** Whether all members have the cluster's value, because each has to know what the others do. */
     public boolean isClusterWide() {
         return List.of(
-                        SWITCHOVER_DRAIN,
+                        FAILOVER_DELAY, SWITCHOVER_DRAIN,
                         SWITCHOVER_PREWARM,
                         CROSS_ZONE_SYNC,
                         PREFERRED_ZONE,

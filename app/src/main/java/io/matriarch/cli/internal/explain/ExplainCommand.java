@@ -57,7 +57,7 @@ public final class ExplainCommand extends ClientCommand {
             names = "--what-if",
             paramLabel = "KEY=VALUE",
             description =
-                    "Repeat its decisions with another pg_rpo, pg_rto or INSTANCE.TAG (nofailover, nosync, failover_priority). Repeatable.")
+                    "Repeat its decisions with another pg_rpo, pg_rto, pg_failover_delay or INSTANCE.TAG (nofailover, nosync, failover_priority). Repeatable.")
     private List<String> whatIf = new ArrayList<>();
 
     @Option(

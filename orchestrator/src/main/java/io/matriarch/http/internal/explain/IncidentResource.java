@@ -39,7 +39,7 @@ public final class IncidentResource {
     private static final Parameter WHAT_IF = Parameter.query(
                     "what_if",
                     String.class,
-                    "Repeat its decisions with these comma-separated settings: `pg_rpo`, `pg_rto`, and `INSTANCE.nofailover`, `.nosync` or `.failover_priority`.")
+                    "Repeat its decisions with these comma-separated settings: `pg_rpo`, `pg_rto`, `pg_failover_delay`, and `INSTANCE.nofailover`, `.nosync` or `.failover_priority`.")
             .suchAs("pg_rpo=64KB");
 
     private static final Fault NO_SUCH_INCIDENT = new Fault(404, "no-such-incident", "Incident not found");

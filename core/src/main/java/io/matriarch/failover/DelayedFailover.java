@@ -1,0 +1,111 @@
+package io.matriarch.failover;
+
+import io.matriarch.failover.Assessment.Need;
+import io.matriarch.failover.internal.FailoverDelay;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.HostProbe;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.Suspicion;
+import io.matriarch.protocol.evidence.Evidence;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeSet;
+
+/** Holds back the fencing and replacement of an unreachable primary for {@code pg_failover_delay}. It never permits anything. */
+record DelayedFailover(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+
+    /** What becomes of the answer of the durability mode's rule. */
+    Assessment applyTo(Assessment answer, LeaderCondition condition) {
+        if (!isInForce() || !isWaitedFor(condition)) {
+            return answer;
+        }
+        var passed = "; pg_failover_delay (%d s) has passed".formatted(delay().toSeconds());
+        return switch (answer) {
+            case Assessment.Revoke a ->
+                isRunning() ? waiting(a.evidence()) : new Assessment.Revoke(a.standbys(), a.reason() + passed, a.evidence());
+            case Assessment.Promote a when !a.candidate().equals(leader.instance()) ->
+                isRunning()
+                        ? waiting(a.evidence())
+                        : new Assessment.Promote(a.candidate(), a.reason() + passed, a.evidence(), a.candidates(), a.standbys(), a.revokedAt());
+            case Assessment.Wait a -> isRunning() && a.needs().contains(Need.FENCE) ? waiting(a.evidence()) : a;
+            case Assessment.Promote _, Assessment.Refuse _, Assessment.RestartLeader _, Assessment.Nothing _ -> answer;
+        };
+    }
+
+    /** A primary that returns just in time gets half the time of a promotion, to renew its lease and for its standbys to reconnect. */
+    boolean isRunning() {
+        if (!isInForce()) {
+            return false;
+        }
+        var end = start().plus(delay());
+        var back = primary().contact().since();
+        return now.isBefore(end)
+                || (hasReturned() && back.isBefore(end) && now.isBefore(back.plus(timings.promotion().dividedBy(2))));
+    }
+
+    /** Once a failover has taken a later epoch, the primary cannot simply go on. */
+    private boolean isInForce() {
+        return state.suspicion().isPresent() && leader.epoch().equals(state.epoch()) && delay().isPositive();
+    }
+
+    private boolean isWaitedFor(LeaderCondition condition) {
+        return switch (condition) {
+            case LeaderCondition.Unreachable _ -> !isKnownToBeDead();
+            case LeaderCondition.Unhealthy unhealthy ->
+                switch (unhealthy.trouble()) {
+                    case DESERTED -> true;
+                    case COMMITS_HANG, SILENT, ON_ITS_WAY -> hasReturned();
+                    case NO_ROOM, ENDING -> false;
+                };
+            case LeaderCondition.Well _, LeaderCondition.Working _, LeaderCondition.Stopped _ -> false;
+        };
+    }
+
+    private boolean isKnownToBeDead() {
+        var standbys = new SynchronousStandbys(state, leader, seen, timings, now);
+        return primary().changes().fencedSinceReport()
+                || primary().postgres().filter(PostgresReport::isStopped).isPresent()
+                || (standbys.isProbedAs(HostProbe.Result.REFUSED) && !standbys.isProbedAs(HostProbe.Result.ACCEPTED));
+    }
+
+    private boolean hasReturned() {
+        return primary().isAttached() && primary().contact().since().isAfter(suspicion().since());
+    }
+
+    /** A decider that has never heard the primary suspects it late, and counts from the earliest sign of its absence. */
+    private Instant start() {
+        var signs = new ArrayList<>(List.of(suspicion().lastWellAt()));
+        if (!primary().isAttached()) {
+            signs.add(primary().contact().since());
+        }
+        if (primary().report().isEmpty() && seen.key() instanceof LeaderKey.Absent) {
+            signs.add(seen.keySince().minus(timings.lease().ttl()));
+        }
+        return Collections.min(signs);
+    }
+
+    private Assessment waiting(List<Evidence> evidence) {
+        return new Assessment.Wait(
+                FailoverDelay.CODE,
+                "waiting for the primary to return within pg_failover_delay (%d s)".formatted(delay().toSeconds()),
+                evidence,
+                new TreeSet<>(List.of(Need.FRESH_REPORTS)));
+    }
+
+    private Duration delay() {
+        return FailoverDelay.of(state.settings());
+    }
+
+    private Suspicion suspicion() {
+        return state.suspicion().orElseThrow();
+    }
+
+    private NodeView primary() {
+        return seen.node(leader.instance());
+    }
+}

@@ -1,0 +1,32 @@
+package io.matriarch.failover.internal;
+
+import io.matriarch.failover.Timings;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.NamedSetting;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The setting {@code pg_failover_delay}: how long an unreachable primary is waited for. */
+public final class FailoverDelay {
+
+    /** The code of that wait. */
+    public static final String CODE = "failover-delay";
+
+    private FailoverDelay() {}
+
+    public static Duration of(ClusterSettings settings) {
+        return settings.declared(NamedSetting.FAILOVER_DELAY)
+                .flatMap(NamedSetting.FAILOVER_DELAY.parser())
+                .orElse(Duration.ZERO);
+    }
+
+    /** The rule that {@code delay} breaks if it leaves no time for a promotion within {@code rto}. */
+    public static Optional<String> objection(Duration delay, Duration rto) {
+        var promotion = Timings.of(rto).promotion();
+        var longest = rto.minus(promotion);
+        return delay.compareTo(longest) <= 0
+                ? Optional.empty()
+                : Optional.of("pg_failover_delay must be at most %d s, which is pg_rto (%d s) less %d s for a promotion"
+                        .formatted(longest.toSeconds(), rto.toSeconds(), promotion.toSeconds()));
+    }
+}

@@ -1,0 +1,5 @@
+/** What other modules need of the failover policy, and is not released. Pure. Open {@link io.matriarch.failover.internal.FailoverDelay} first. */
+@NullMarked
+package io.matriarch.failover.internal;
+
+import org.jspecify.annotations.NullMarked;
