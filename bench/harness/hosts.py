@@ -37,7 +37,7 @@ class Hosts(Lab):
         return done
 
     def namespace(self, host: str) -> Path:
-        return Path("/run/netns") / (f"{self.prefix}-ctl" if host == "ctl" else f"{self.prefix}-n{host}")
+        return Path("/run/netns") / (f"{self.prefix}-{host}" if host in ("ctl", "etcd") else f"{self.prefix}-n{host}")
 
     def client(self, program: str, host: str, *arguments: str) -> list[str]:
         """The command line of a PostgreSQL client that connects from the clients' host."""

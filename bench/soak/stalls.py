@@ -1,4 +1,4 @@
-"""Stalls of up to 5 s: fsfreeze for a disk, SIGSTOP for processes."""
+"""Stalls of up to 15 s: fsfreeze for a disk, SIGSTOP for processes."""
 
 import random
 import time
@@ -11,15 +11,19 @@ from harness import processes
 from harness.hosts import Hosts
 from harness.monitor import Monitor
 from soak.verdict import Step
+from soak.watch import ProcessWatch
 
-LONGEST_S = 5.0
+DATABASE_S = 5.0  # a database that stalls for much longer is rightly replaced
+CONTROL_S = 15.0  # agents, the orchestrator and etcd
+REPLACEMENT_S = 2  # for a signal that the orchestrator has sent just before the stall ended
 
 
 @dataclass(frozen=True)
 class Stall:
     name: str
-    target: Literal["primary", "standby", "ctl"]
+    target: Literal["primary", "standby", "ctl", "etcd"]
     role: str  # "disk", or a role of harness.processes
+    longest_s: float = DATABASE_S
 
 
 STALLS = (
@@ -27,23 +31,34 @@ STALLS = (
     Stall("stall of a standby's disk", "standby", "disk"),
     Stall("stall of a standby's PostgreSQL", "standby", "postgres"),
     Stall("stall of a standby's host", "standby", "any"),
-    Stall("stall of the primary's agent", "primary", "agent"),
-    Stall("stall of a standby's agent", "standby", "agent"),
-    Stall("stall of the orchestrator", "ctl", "orchestrator"),
+    Stall("stall of the primary's agent", "primary", "agent", CONTROL_S),
+    Stall("stall of a standby's agent", "standby", "agent", CONTROL_S),
+    Stall("stall of the orchestrator", "ctl", "orchestrator", CONTROL_S),
+    Stall("stall of etcd", "etcd", "any", CONTROL_S),
 )
 
 
 def schedule(generator: random.Random) -> Iterator[tuple[Stall, float]]:
     """Rounds of all stalls, with their seconds: the longest in every other round, starting with the first."""
     while True:
-        for shortest_s in (LONGEST_S, 1.0):
+        for longest in (True, False):
             for each in generator.sample(STALLS, len(STALLS)):
-                yield each, round(generator.uniform(shortest_s, LONGEST_S), 1)
+                yield each, each.longest_s if longest else round(generator.uniform(1, each.longest_s), 1)
 
 
-def stall(hosts: Hosts, monitor: Monitor, kind: Stall, seconds: float, standby: int) -> Step:
+def stall(hosts: Hosts, monitor: Monitor, watch: ProcessWatch, kind: Stall, seconds: float, standby: int) -> Step:
+    """The orchestrator replaces an agent that is stopped for long. No other process may exit."""
+    host = {"primary": monitor.primary, "standby": monitor.standbys()[standby]}.get(kind.target, kind.target)
+    if kind.role != "agent" or seconds <= DATABASE_S:
+        return stall_on(hosts, host, kind, seconds)
+    with watch.restart_expected(host, "agent"):
+        step = stall_on(hosts, host, kind, seconds)
+        time.sleep(REPLACEMENT_S)
+        return step
+
+
+def stall_on(hosts: Hosts, host: str, kind: Stall, seconds: float) -> Step:
     """The step has the measured duration, which on a busy machine can exceed the requested one."""
-    host = {"primary": monitor.primary, "standby": monitor.standbys()[standby], "ctl": "ctl"}[kind.target]
     clock, began, note = time.strftime("%T"), time.monotonic(), ""
     if kind.role == "disk":
         measured = float(hosts.script("disk.sh", "stall", host, str(seconds)).stdout.split()[-1])

@@ -16,7 +16,7 @@ class ProcessWatch:
         self._expected = [(host, role) for host in hosts.hosts for role in ("postmaster", "agent", "deadman")]
         self._expected.append(("ctl", "orchestrator"))
         self._known: dict[tuple[str, str], processes.Process] = {}
-        self._exempt: tuple[str, str] | None = None
+        self._exempt: set[tuple[str, str]] = set()
         self._lock = threading.RLock()
         self.exited: list[str] = []
 
@@ -31,7 +31,7 @@ class ProcessWatch:
         """Records each known process that has exited, and watches its successor from then on."""
         with self._lock:
             for host, role in self._expected:
-                if (host, role) == self._exempt:
+                if (host, role) in self._exempt:
                     continue
                 known = self._known.get((host, role))
                 if known and known.alive():
@@ -44,15 +44,15 @@ class ProcessWatch:
                     self._known[host, role] = found[0]
 
     @contextlib.contextmanager
-    def restart_expected(self, host: str) -> Iterator[None]:
-        """Only the postmaster of this host may restart meanwhile."""
+    def restart_expected(self, host: str, role: str = "postmaster") -> Iterator[None]:
+        """This process of this host may restart meanwhile."""
         with self._lock:
             self.check()
-            self._exempt = (host, "postmaster")
-            self._known.pop(self._exempt, None)
+            self._exempt.add((host, role))
+            self._known.pop((host, role), None)
         try:
             yield
         finally:
             with self._lock:
-                self._exempt = None
+                self._exempt.remove((host, role))
                 self.check()

@@ -90,7 +90,8 @@ class PlanTest(unittest.TestCase):
         self.assertEqual(first, again)
         self.assertNotEqual(first, other)
 
-    def test_every_stall_first_lasts_five_seconds_and_none_longer(self) -> None:
+    def test_every_stall_first_lasts_its_longest_and_none_longer(self) -> None:
         drawn = list(itertools.islice(schedule(random.Random(1)), 100))
-        self.assertCountEqual(drawn[: len(STALLS)], [(stall, 5.0) for stall in STALLS])
-        self.assertTrue(all(1 <= seconds <= 5 for _, seconds in drawn))
+        self.assertCountEqual(drawn[: len(STALLS)], [(stall, stall.longest_s) for stall in STALLS])
+        self.assertTrue(all(1 <= seconds <= stall.longest_s for stall, seconds in drawn))
+        self.assertEqual({stall.longest_s for stall in STALLS if stall.role == "agent" or stall.target == "etcd"}, {15})
