@@ -5,6 +5,7 @@
 #   lab/net.sh far I...    adds those database hosts behind a link with a round trip of 20 ms, or LAB_ROUND_TRIP_MS
 #   lab/net.sh down        ends every process on them, and removes them and their disks
 #   lab/net.sh cut I       database host I loses its cable; `heal I` gives it back
+#   lab/net.sh drop I S    all packets of database host I are lost for S seconds, while its link stays up
 #   lab/net.sh crash I     database host I vanishes: nobody hears a word of it, and all its processes are gone
 #   lab/net.sh power-off I the same, and its disk (LAB_DISK_GB) loses all that was not synced
 #
@@ -72,6 +73,12 @@ case ${1:-} in
         ;;
     cut) ip -n "$switch" link set "v-n${2:?}" down ;;
     heal) ip -n "$switch" link set "v-n${2:?}" up ;;
+    drop)
+        seconds=${3:?}
+        ip -n "$switch" link set "v-n$2" nomaster
+        trap 'ip -n "$switch" link set "v-n$2" master br0' EXIT
+        sleep "$seconds"
+        ;;
     crash)
         ip -n "$switch" link set "v-n${2:?}" down
         end_processes "$(namespace "$2")"

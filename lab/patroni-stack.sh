@@ -6,6 +6,8 @@ set -euo pipefail
 . "$(dirname "$(readlink -f "$0")")/env.sh"
 host=${1:?usage: lab/patroni-stack.sh I}
 D=$LAB_DIR
+checks='inter 1000ms fastinter 250ms downinter 500ms rise 2 fall 2' check_timeout=7s keepalives='cli srv'
+[ "${LAB_PATRONI_STACK:-}" != sample ] || checks='inter 3s fall 3 rise 2' check_timeout=5s keepalives=''
 
 if [ ! -f "$D/tls.crt" ]; then
     names=$(for each in $LAB_HOSTS; do printf 'IP:%s,DNS:%s,' "$(address "$each")" "$(address "$each")"; done)
@@ -39,11 +41,11 @@ listen primary
     timeout connect 5s
     timeout client 24h
     timeout server 24h
-    timeout check 7s
+    timeout check $check_timeout
     option tcpka
-$(for side in cli srv; do printf "    ${side}tcpka-%s\n" 'idle 5s' 'intvl 2s' 'cnt 3'; done)
+$(for side in $keepalives; do printf "    ${side}tcpka-%s\n" 'idle 5s' 'intvl 2s' 'cnt 3'; done)
     option httpchk OPTIONS /primary
-    default-server inter 1000ms fastinter 250ms downinter 500ms rise 2 fall 2 on-marked-down shutdown-sessions
+    default-server $checks on-marked-down shutdown-sessions
 $(for each in $LAB_HOSTS; do echo "    server pg-test-$each $(address "$each"):6432 check port 8008"; done)
 C
 on "$host" /usr/sbin/pgbouncer "$D/pgbouncer$host.ini" >>"$D/pgbouncer$host.log" 2>&1 &

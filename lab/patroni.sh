@@ -4,9 +4,11 @@
 #   lab/patroni.sh up TTL LOOP_WAIT RETRY_TIMEOUT    on hosts that net.sh has made; Patroni's defaults are 30 10 10
 #   lab/patroni.sh up TTL LOOP_WAIT RETRY_TIMEOUT sync    with synchronous_mode_strict and one synchronous standby
 #   lab/patroni.sh ready | switchover | boot I | agent I     as in matriarch.sh
+#   lab/patroni.sh start I                           starts Patroni on host I again after it was killed
 #   lab/patroni.sh ctl ARGS...                       patronictl
 #
 # With LAB_PATRONI_STACK=1 it has what Matriarch has by default: TLS, SCRAM, and HAProxy before PgBouncer on port 5433.
+# With LAB_PATRONI_STACK=sample, HAProxy checks as in Patroni's own haproxy.cfg, and has no short keepalives.
 set -euo pipefail
 lab=$(dirname "$(readlink -f "$0")")
 # shellcheck source=lab/env.sh
@@ -52,6 +54,9 @@ Y
 }
 start_agent() {
     [ -z "${LAB_PATRONI_STACK:-}" ] || "$lab/patroni-stack.sh" "$1"
+    start_patroni "$1"
+}
+start_patroni() {
     on "$1" env -u PGPASSWORD HOME=/var/lib/postgresql patroni "$D/p$1.yml" >>"$D/patroni$1.log" 2>&1 &
 }
 ctl() { on ctl patronictl -c "$D/p1.yml" "$@"; }
@@ -107,6 +112,7 @@ case ${1:-} in
         "$lab/net.sh" heal "${2:?}"
         start_agent "$2"
         ;;
+    start) start_patroni "${2:?}" ;;
     agent) processes "${2:?}" '^[^ ]*python3? [^ ]*/patroni ' ;;
     ctl) ctl "${@:2}" ;;
     *)

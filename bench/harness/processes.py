@@ -12,6 +12,7 @@ PATTERNS = {
     "postmaster": r"\S*/postgres (?!.*(--single|-C ))(.* )?-D ",
     "postgres": r"\S*/postgres |postgres: ",
     "agent": r"\S*java .* agent( |$)",
+    "patroni": r"\S*python3? \S*/patroni ",
     "deadman": r"\S*(java|watchdog) .*DeadmanMain",
     "orchestrator": r"\S*java .* server --config ",
     "any": r"",
