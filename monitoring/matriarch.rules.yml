@@ -11,6 +11,18 @@ groups:
           description: "Run `matriarch explain {{ $labels.cls }}` to see why no replica was promoted."
           runbook: "docs/runbook.md#clusterwithoutleader"
 
+      # The exporter outlives the agent, so the first part needs no orchestrator.
+      - alert: PrimaryWithoutAgent
+        expr: >
+          count by (cls) (pg_in_recovery == 0 unless on (cls, ins) patroni_primary)
+          or max by (cls) (matriarch_risk_findings{about="agent"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A primary of {{ $labels.cls }} runs without its agent, or may"
+          description: "Nothing restarts its PostgreSQL or sidecars, or changes its synchronous standbys. Run `matriarch list {{ $labels.cls }}`."
+          runbook: "docs/runbook.md#primarywithoutagent"
+
       - alert: CaExpires
         expr: min(matriarch_ca_not_after_seconds) - time() < 180 * 86400
         labels: { severity: warning }

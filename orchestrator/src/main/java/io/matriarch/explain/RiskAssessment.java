@@ -1,5 +1,8 @@
 package io.matriarch.explain;
 
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.internal.sync.DeadlineWaiver;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LiveInputs;
 import io.matriarch.explain.internal.SiteSummary;
@@ -76,6 +79,7 @@ public final class RiskAssessment {
         var primary = state.leader().orElseThrow().instance();
         CommitRisk.of(state, live).ifPresent(findings::add);
         findClosedPort(primary);
+        findMissingAgent(primary);
         findObstacles(ruling, primary);
         live.conditions().orElse(List.of()).forEach(text -> findings.add(Risk.Finding.warning("condition", text)));
         var successor = ruling.target().filter(_ -> !state.isOutdated());
@@ -106,6 +110,20 @@ public final class RiskAssessment {
                         .candidates(),
                 integrity.proof(),
                 live.site().map(SiteSummary::of));
+    }
+
+    private void findMissingAgent(InstanceId primary) {
+        var node = forecast.seen().node(primary);
+        var isAbsent = node.word().isEmpty();
+        var hasEnded = node.changes().fencedSinceReport() || node.postgres().filter(PostgresReport::isStopped).isPresent();
+        var commitsAlone = state.instances().size() > 1
+                && forecast.seen().key().standbys().filter(stored -> stored.record().inForce().stream().anyMatch(StandbySet::isEmpty)).isPresent();
+        if (isAbsent && !hasEnded && !commitsAlone && DeadlineWaiver.isAllowed(state)) {
+            findings.add(Risk.Finding.warning(
+                    "primary-without-agent",
+                    "the agent of %s does not report, and the primary may run on without it: nothing then restarts PostgreSQL or the sidecars, or changes the synchronous standbys; see `matriarch list %s`"
+                            .formatted(primary, state.name())));
+        }
     }
 
     private void findClosedPort(InstanceId primary) {

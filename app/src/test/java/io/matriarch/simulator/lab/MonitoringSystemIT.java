@@ -299,6 +299,7 @@ final class MonitoringSystemIT {
                 "--no-collector.statio_user_tables"));
         lab.start("exporter", exporter);
         monitor.finds("pg_in_recovery == 0 and pg_in_recovery offset 8s == 0", "ins", "pg-shop-2", "pg-shop-3");
+        monitor.fires(shop, "PrimaryWithoutAgent");
         lab.crash(host);
     }
 

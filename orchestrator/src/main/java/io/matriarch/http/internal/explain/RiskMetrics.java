@@ -32,7 +32,7 @@ public final class RiskMetrics {
             "disk",
             "site-link",
             "site-role",
-            "commits");
+            "commits", "agent");
 
     private final MultiGauge possible;
     private final MultiGauge outages;
@@ -126,7 +126,8 @@ public final class RiskMetrics {
             case "no-standby", "not-observed", "zone-loss-blocks-failover", "zone-loss-blocks-writes" -> "";
             case "no-standby-in-other-zone" -> "zones";
             case "commits-wait", "primary-closed" -> "commits";
-            case "slots-not-ready" -> "slots";
+            case "primary-without-agent" -> "agent";
+ case "slots-not-ready" -> "slots";
             // The exporter's figures have alerts of their own.
             case "wraparound" -> "";
             case "condition", "clock-differs" -> "condition";
