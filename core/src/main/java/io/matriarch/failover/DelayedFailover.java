@@ -27,11 +27,20 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
         var passed = "; pg_failover_delay (%d s) has passed".formatted(delay().toSeconds());
         return switch (answer) {
             case Assessment.Revoke a ->
-                isRunning() ? waiting(a.evidence()) : new Assessment.Revoke(a.standbys(), a.reason() + passed, a.evidence());
-            case Assessment.Promote a when !a.candidate().equals(leader.instance()) ->
                 isRunning()
                         ? waiting(a.evidence())
-                        : new Assessment.Promote(a.candidate(), a.reason() + passed, a.evidence(), a.candidates(), a.standbys(), a.revokedAt());
+                        : new Assessment.Revoke(a.standbys(), a.reason() + passed, a.evidence());
+            case Assessment.Promote a
+            when !a.candidate().equals(leader.instance()) ->
+                isRunning()
+                        ? waiting(a.evidence())
+                        : new Assessment.Promote(
+                                a.candidate(),
+                                a.reason() + passed,
+                                a.evidence(),
+                                a.candidates(),
+                                a.standbys(),
+                                a.revokedAt());
             case Assessment.Wait a -> isRunning() && a.needs().contains(Need.FENCE) ? waiting(a.evidence()) : a;
             case Assessment.Promote _, Assessment.Refuse _, Assessment.RestartLeader _, Assessment.Nothing _ -> answer;
         };
@@ -45,7 +54,9 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
         var end = start().plus(delay());
         var back = primary().contact().since();
         return now.isBefore(end)
-                || (hasReturned() && back.isBefore(end) && now.isBefore(back.plus(timings.promotion().dividedBy(2))));
+                || (hasReturned()
+                        && back.isBefore(end)
+                        && now.isBefore(back.plus(timings.promotion().dividedBy(2))));
     }
 
     /** Once a failover has taken a later epoch, the primary cannot simply go on. */
@@ -74,7 +85,8 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
     }
 
     private boolean hasReturned() {
-        return primary().isAttached() && primary().contact().since().isAfter(suspicion().since());
+        return primary().isAttached()
+                && primary().contact().since().isAfter(suspicion().since());
     }
 
     /** A decider that has never heard the primary suspects it late, and counts from the earliest sign of its absence. */

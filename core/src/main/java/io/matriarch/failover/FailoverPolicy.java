@@ -61,7 +61,8 @@ public final class FailoverPolicy {
             case LeaderCondition.Stopped stopped -> beforeAll(condition).orElseGet(() -> rule().whenStopped(stopped));
             case LeaderCondition.Unhealthy unhealthy ->
                 beforeAll(condition).orElseGet(() -> delayed(rule().whenUnhealthy(unhealthy), condition));
-            case LeaderCondition.Unreachable gone -> beforeAll(condition).orElseGet(() -> delayed(rule().whenUnreachable(gone), condition));
+            case LeaderCondition.Unreachable gone ->
+                beforeAll(condition).orElseGet(() -> delayed(rule().whenUnreachable(gone), condition));
         };
     }
 

@@ -1,8 +1,6 @@
 package io.matriarch.failover;
 
-import java.time.Duration;
 import io.matriarch.failover.internal.FailoverDelay;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
@@ -14,7 +12,9 @@ import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.ZonePolicy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -69,7 +69,8 @@ public final class RecordedInputs {
                 state.givenUp().filter(_ -> state.change().isPresent() || Confirmation.followsAbortedPromotion(state)),
                 state.majorUpgrade()
                         .filter(upgrade ->
-                                state.change().isPresent() && !upgrade.held().isEmpty()), Optional.of(FailoverDelay.of(state.settings())).filter(Duration::isPositive));
+                                state.change().isPresent() && !upgrade.held().isEmpty()),
+                Optional.of(FailoverDelay.of(state.settings())).filter(Duration::isPositive));
     }
 
     private static InstanceState withoutSettings(InstanceState instance) {
@@ -96,14 +97,17 @@ public final class RecordedInputs {
         var instances = new TreeMap<InstanceId, InstanceState>();
         inputs.instances().forEach(instance -> instances.put(instance.id(), instance));
         var named = new TreeMap<String, String>();
-        inputs.failoverDelay().ifPresent(delay -> named.put(NamedSetting.FAILOVER_DELAY.key(), delay.toSeconds() + "s"));
+        inputs.failoverDelay()
+                .ifPresent(delay -> named.put(NamedSetting.FAILOVER_DELAY.key(), delay.toSeconds() + "s"));
         return new ClusterState(
                 inputs.leader().instance().cluster(),
                 Lifecycle.MANAGED,
                 inputs.zones()
                         .orElse(ZonePolicy.NONE)
                         .declaredIn(new SyncPolicy(true, inputs.syncNodeCount())
-                                .declaredIn(ClusterSettings.defaults().withBounds(inputs.rto(), inputs.rpoBytes()).withNamed(named))),
+                                .declaredIn(ClusterSettings.defaults()
+                                        .withBounds(inputs.rto(), inputs.rpoBytes())
+                                        .withNamed(named))),
                 instances,
                 inputs.epoch(),
                 Optional.of(inputs.leader()),

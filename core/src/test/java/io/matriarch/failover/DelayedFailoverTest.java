@@ -23,13 +23,17 @@ class DelayedFailoverTest {
         var scene = cutOff(unreachableForTwoOfEightSeconds(), 5_999);
         assertDelayed(scene);
 
-        assertThat(cutOff(scene, 1).react().recorded()).last().isInstanceOfSatisfying(RevocationStarted.class,
-                started -> assertThat(started.reason()).endsWith("pg_failover_delay (8 s) has passed"));
+        assertThat(cutOff(scene, 1).react().recorded())
+                .last()
+                .isInstanceOfSatisfying(
+                        RevocationStarted.class,
+                        started -> assertThat(started.reason()).endsWith("pg_failover_delay (8 s) has passed"));
     }
 
     @Test
     void runsBesideTheLeaseInAsyncMode() {
-        var scene = cutOff(aCluster().withFailoverDelay(15).hostVanishes(1), 10_000).leaseRunsOut();
+        var scene =
+                cutOff(aCluster().withFailoverDelay(15).hostVanishes(1), 10_000).leaseRunsOut();
         assertDelayed(cutOff(scene, 4_999));
 
         assertThat(cutOff(scene, 1).react().recorded()).last().isInstanceOf(FailoverStarted.class);
@@ -37,15 +41,22 @@ class DelayedFailoverTest {
 
     @Test
     void fencesNoPrimaryThatIsWaitedFor() {
-        var scene = cutOff(aCluster().withFailoverDelay(15).agentVanishes(1), 10_000).leaseRunsOut();
+        var scene = cutOff(aCluster().withFailoverDelay(15).agentVanishes(1), 10_000)
+                .leaseRunsOut();
 
-        assertThat(cutOff(scene, 1).react().assessed()).isInstanceOfSatisfying(Assessment.Wait.class,
-                wait -> assertThat(wait.needs()).doesNotContain(Assessment.Need.FENCE));
+        assertThat(cutOff(scene, 1).react().assessed())
+                .isInstanceOfSatisfying(
+                        Assessment.Wait.class, wait -> assertThat(wait.needs()).doesNotContain(Assessment.Need.FENCE));
     }
 
     @Test
     void aDeciderThatStartsWhenTheLeaseExpiresCountsTheLease() {
-        var scene = aCluster().withFailoverDelay(20).anotherOrchestratorStarts().leaseRunsOut().attached(2).attached(3);
+        var scene = aCluster()
+                .withFailoverDelay(20)
+                .anotherOrchestratorStarts()
+                .leaseRunsOut()
+                .attached(2)
+                .attached(3);
         assertDelayed(cutOff(scene, 9_999));
 
         assertThat(cutOff(scene, 1).react().recorded()).last().isInstanceOf(FailoverStarted.class);
@@ -53,11 +64,17 @@ class DelayedFailoverTest {
 
     @Test
     void waitsOnceForAPrimaryThatOnlyItsStandbysCannotReachAlsoIfTheyReportLate() {
-        var scene = aQuorumCluster().withFailoverDelay(8).after(Duration.ofSeconds(1)).streamed(2).streamed(3);
+        var scene = aQuorumCluster()
+                .withFailoverDelay(8)
+                .after(Duration.ofSeconds(1))
+                .streamed(2)
+                .streamed(3);
         assertDelayed(cutOff(scene, 0).waitingAt(1, END));
         scene.after(Duration.ofSeconds(4)).waitingAt(1, END).react();
 
-        assertThat(cutOff(scene, 4_000).waitingAt(1, END).react().recorded()).last().isInstanceOf(RevocationStarted.class);
+        assertThat(cutOff(scene, 4_000).waitingAt(1, END).react().recorded())
+                .last()
+                .isInstanceOf(RevocationStarted.class);
     }
 
     @Test
@@ -65,50 +82,73 @@ class DelayedFailoverTest {
         var scene = returnedJustInTime();
         assertDelayed(cutOff(scene, 4_999).waitingAt(1, END));
 
-        assertThat(scene.standbyAt(2, END).standbyAt(3, END).primaryAt(1, END).react().recorded())
+        assertThat(scene.standbyAt(2, END)
+                        .standbyAt(3, END)
+                        .primaryAt(1, END)
+                        .react()
+                        .recorded())
                 .hasAtLeastOneElementOfType(LeaderRecovered.class)
                 .noneMatch(RevocationStarted.class::isInstance);
     }
 
     @Test
     void replacesAReturnedPrimaryThatItsStandbysStillCannotReach() {
-        assertThat(cutOff(returnedJustInTime(), 5_000).waitingAt(1, END).assessed()).isInstanceOf(Assessment.Revoke.class);
+        assertThat(cutOff(returnedJustInTime(), 5_000).waitingAt(1, END).assessed())
+                .isInstanceOf(Assessment.Revoke.class);
     }
 
     @Test
     void doesNotWaitForADeadPrimary() {
-        assertThat(unreachableForTwoOfEightSeconds().attached(1).postgresCrashes(1, END).assessed()).isInstanceOf(Assessment.Revoke.class);
-        assertThat(unreachableForTwoOfEightSeconds().silentStandbyAt(2, END, HostProbe.Result.REFUSED).assessed()).isInstanceOf(Assessment.Revoke.class);
-        assertThat(unreachableForTwoOfEightSeconds().fencedOverSsh(1).assessed()).isInstanceOf(Assessment.Revoke.class);
+        assertThat(unreachableForTwoOfEightSeconds()
+                        .attached(1)
+                        .postgresCrashes(1, END)
+                        .assessed())
+                .isInstanceOf(Assessment.Revoke.class);
+        assertThat(unreachableForTwoOfEightSeconds()
+                        .silentStandbyAt(2, END, HostProbe.Result.REFUSED)
+                        .assessed())
+                .isInstanceOf(Assessment.Revoke.class);
+        assertThat(unreachableForTwoOfEightSeconds().fencedOverSsh(1).assessed())
+                .isInstanceOf(Assessment.Revoke.class);
     }
 
     @Test
     void aManualFailoverDoesNotWait() {
         var scene = unreachableForTwoOfEightSeconds().commanded(new ClusterCommand.Failover(Optional.empty(), false));
 
-        assertThat(scene.pledgedAt(2, END).pledgedAt(3, END).react().recorded()).last().isInstanceOf(FailoverStarted.class);
+        assertThat(scene.pledgedAt(2, END).pledgedAt(3, END).react().recorded())
+                .last()
+                .isInstanceOf(FailoverStarted.class);
     }
 
     @Test
     void recordsNoDelayOfZero() {
         var scene = aCluster().withFailoverDelay(0);
 
-        assertThat(RecordedInputs.of(scene.state(), scene.seen(), Optional.empty()).failoverDelay()).isEmpty();
+        assertThat(RecordedInputs.of(scene.state(), scene.seen(), Optional.empty())
+                        .failoverDelay())
+                .isEmpty();
     }
 
     private static Scene unreachableForTwoOfEightSeconds() {
-        return cutOff(aQuorumCluster().withFailoverDelay(8).hostVanishes(1), 2_000).react();
+        return cutOff(aQuorumCluster().withFailoverDelay(8).hostVanishes(1), 2_000)
+                .react();
     }
 
     private static Scene returnedJustInTime() {
-        return cutOff(unreachableForTwoOfEightSeconds().streamed(2).streamed(3), 5_900).attached(1);
+        return cutOff(unreachableForTwoOfEightSeconds().streamed(2).streamed(3), 5_900)
+                .attached(1);
     }
 
     private static Scene cutOff(Scene scene, long afterMillis) {
-        return scene.after(Duration.ofMillis(afterMillis)).cutOffStandbyAt(2, END).cutOffStandbyAt(3, END);
+        return scene.after(Duration.ofMillis(afterMillis))
+                .cutOffStandbyAt(2, END)
+                .cutOffStandbyAt(3, END);
     }
 
     private static void assertDelayed(Scene scene) {
-        assertThat(scene.react().assessed()).isInstanceOfSatisfying(Assessment.Wait.class, wait -> assertThat(wait.code()).isEqualTo("failover-delay"));
+        assertThat(scene.react().assessed())
+                .isInstanceOfSatisfying(
+                        Assessment.Wait.class, wait -> assertThat(wait.code()).isEqualTo("failover-delay"));
     }
 }

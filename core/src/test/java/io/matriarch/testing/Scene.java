@@ -1,6 +1,5 @@
 package io.matriarch.testing;
 
-import java.util.Map;
 import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.ClusterReactions;
 import io.matriarch.cluster.Decision;
@@ -56,6 +55,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -231,7 +231,8 @@ public final class Scene {
 
     public Scene withFailoverDelay(int seconds) {
         var named = new TreeMap<>(Map.of("pg_failover_delay", seconds + "s"));
-        return happenedQuietly(new io.matriarch.protocol.event.ClusterReconfigured(state.settings().withNamed(named), now));
+        return happenedQuietly(new io.matriarch.protocol.event.ClusterReconfigured(
+                state.settings().withNamed(named), now));
     }
 
     public Scene paused() {

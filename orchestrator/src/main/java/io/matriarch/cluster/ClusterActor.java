@@ -246,7 +246,9 @@ public final class ClusterActor
     }
 
     private ReplyEffect<ClusterEvent, ClusterState> onMessage(ClusterState state, Message message) {
-        if (message instanceof GetView) { reads.answered(); } else {
+        if (message instanceof GetView) {
+            reads.answered();
+        } else {
             idle.end().ifPresent(latest -> {
                 seen = latest;
                 skipCalendarToNow(state);

@@ -21,7 +21,8 @@ final class WaitingReads extends BehaviorInterceptor<Message, Message> {
     }
 
     @Override
-    public Behavior<Message> aroundReceive(TypedActorContext<Message> context, Message message, ReceiveTarget<Message> target) {
+    public Behavior<Message> aroundReceive(
+            TypedActorContext<Message> context, Message message, ReceiveTarget<Message> target) {
         if (message instanceof ClusterActor.GetView) {
             if (waiting == LIMIT) {
                 return Behaviors.same();

@@ -1,12 +1,11 @@
 package io.matriarch.explain;
 
-import java.util.Collections;
-import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.cluster.AgentReactions;
 import io.matriarch.cluster.LiveInputs;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.failover.Timings;
+import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.HostProbe;
@@ -20,6 +19,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +55,7 @@ final class Forecast {
         var soonest = state.isQuorum()
                 ? timings.silence().multipliedBy(5).dividedBy(4)
                 : timings.lease().ttl();
- return Collections.max(List.of(soonest, FailoverDelay.of(state.settings())));
+        return Collections.max(List.of(soonest, FailoverDelay.of(state.settings())));
     }
 
     /** The last decision after the primary's host has vanished. */

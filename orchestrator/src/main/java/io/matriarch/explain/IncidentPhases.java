@@ -79,7 +79,9 @@ final class IncidentPhases {
 
     /** A wait that ends in a promotion was the fencing of the old primary. */
     private static Mark named(Mark mark, Mark next) {
- if (mark.description().equals(DELAY)) { return mark; }
+        if (mark.description().equals(DELAY)) {
+            return mark;
+        }
         if (mark.name().equals(WAIT) && next.name().equals(PROMOTE)) {
             return new Mark(
                     mark.at(), "fence", "until the old primary could no longer write and the standbys had reported");
@@ -94,7 +96,7 @@ final class IncidentPhases {
         return Optional.ofNullable(
                 switch (step.event()) {
                     case FailoverDeferred e when e.code().equals(FailoverDelay.CODE) -> new Mark(at, WAIT, DELAY);
- case LeaderSuspected _,
+                    case LeaderSuspected _,
                             FailoverDeferred _,
                             FailoverAbandoned _,
                             RevocationAbandoned _,

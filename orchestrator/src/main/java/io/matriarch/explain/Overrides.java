@@ -1,14 +1,14 @@
 package io.matriarch.explain;
 
-import io.matriarch.failover.internal.FailoverDelay;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.failover.Timings;
+import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PatroniTags;
 import io.matriarch.protocol.spec.Units;
 import io.matriarch.protocol.spec.ZonePolicy;
@@ -25,14 +25,20 @@ import java.util.stream.Stream;
  * @param words as they were given
  */
 public record Overrides(
-        List<String> words, Optional<Duration> rto, Optional<Long> rpoBytes, List<Tag> tags, ZoneOverrides zones, Optional<Duration> failoverDelay) {
+        List<String> words,
+        Optional<Duration> rto,
+        Optional<Long> rpoBytes,
+        List<Tag> tags,
+        ZoneOverrides zones,
+        Optional<Duration> failoverDelay) {
 
     private static final Pattern TAG = Pattern.compile("(.+?)\\.(?:tags\\.)?(nofailover|nosync|failover_priority)");
     private static final int HIGHEST_PRIORITY = 1_000;
     private static final Duration LONGEST_RTO = Duration.ofHours(1);
 
     /** Without another failover delay. */
-    public Overrides(List<String> words, Optional<Duration> rto, Optional<Long> rpoBytes, List<Tag> tags, ZoneOverrides zones) {
+    public Overrides(
+            List<String> words, Optional<Duration> rto, Optional<Long> rpoBytes, List<Tag> tags, ZoneOverrides zones) {
         this(words, rto, rpoBytes, tags, zones, Optional.empty());
     }
 
@@ -89,8 +95,12 @@ public record Overrides(
                             .orElseThrow(() ->
                                     new IllegalArgumentException("pg_rpo must be a size, such as 65536 or 64KB")));
                 case "pg_rto" -> rto = Optional.of(rto(value));
-                case "pg_failover_delay" -> delay = Optional.of(NamedSetting.FAILOVER_DELAY.parser().apply(value).orElseThrow(() -> new IllegalArgumentException(NamedSetting.FAILOVER_DELAY.rule())));
- default -> tags.add(tag(cluster, parts[0].strip(), value));
+                case "pg_failover_delay" ->
+                    delay = Optional.of(NamedSetting.FAILOVER_DELAY
+                            .parser()
+                            .apply(value)
+                            .orElseThrow(() -> new IllegalArgumentException(NamedSetting.FAILOVER_DELAY.rule())));
+                default -> tags.add(tag(cluster, parts[0].strip(), value));
             }
         }
         return new Overrides(words, rto, rpo, List.copyOf(tags), zones, delay);
@@ -151,7 +161,10 @@ public record Overrides(
                 return Optional.of("with nosync changed, other standbys would have acknowledged the commits");
             }
         }
-        return failoverDelay.or(inputs::failoverDelay).flatMap(delay -> FailoverDelay.objection(delay, rto.orElse(inputs.rto()))).or(() -> zones.obstacle(inputs));
+        return failoverDelay
+                .or(inputs::failoverDelay)
+                .flatMap(delay -> FailoverDelay.objection(delay, rto.orElse(inputs.rto())))
+                .or(() -> zones.obstacle(inputs));
     }
 
     DecisionInputs on(DecisionInputs inputs) {
@@ -172,7 +185,8 @@ public record Overrides(
                 Optional.of(zones.on(inputs.zones().orElse(ZonePolicy.NONE))),
                 inputs.syncNodeCount(),
                 inputs.givenUp(),
-                inputs.majorUpgrade(), failoverDelay.or(inputs::failoverDelay));
+                inputs.majorUpgrade(),
+                failoverDelay.or(inputs::failoverDelay));
     }
 
     private InstanceState tagged(InstanceState instance) {

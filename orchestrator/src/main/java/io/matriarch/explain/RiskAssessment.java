@@ -1,8 +1,5 @@
 package io.matriarch.explain;
 
-import io.matriarch.protocol.agent.PostgresReport;
-import io.matriarch.protocol.cluster.StandbySet;
-import io.matriarch.protocol.internal.sync.DeadlineWaiver;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LiveInputs;
 import io.matriarch.explain.internal.SiteSummary;
@@ -10,15 +7,18 @@ import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.ClosedPrimary;
 import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.sync.DeadlineWaiver;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,9 +115,14 @@ public final class RiskAssessment {
     private void findMissingAgent(InstanceId primary) {
         var node = forecast.seen().node(primary);
         var isAbsent = node.word().isEmpty();
-        var hasEnded = node.changes().fencedSinceReport() || node.postgres().filter(PostgresReport::isStopped).isPresent();
+        var hasEnded = node.changes().fencedSinceReport()
+                || node.postgres().filter(PostgresReport::isStopped).isPresent();
         var commitsAlone = state.instances().size() > 1
-                && forecast.seen().key().standbys().filter(stored -> stored.record().inForce().stream().anyMatch(StandbySet::isEmpty)).isPresent();
+                && forecast.seen()
+                        .key()
+                        .standbys()
+                        .filter(stored -> stored.record().inForce().stream().anyMatch(StandbySet::isEmpty))
+                        .isPresent();
         if (isAbsent && !hasEnded && !commitsAlone && DeadlineWaiver.isAllowed(state)) {
             findings.add(Risk.Finding.warning(
                     "primary-without-agent",

@@ -1,7 +1,7 @@
 package io.matriarch.explain;
 
-import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.failover.Timings;
+import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.internal.schema.OneOf;
 import io.matriarch.protocol.internal.schema.Schema;
@@ -132,9 +132,12 @@ public record WhatIf(
                                     would.stall().toSeconds(), was.stall().toSeconds()));
         });
         var delay = FailoverDelay.of(settings);
-        overrides.failoverDelay().filter(other -> !other.equals(delay)).ifPresent(other -> notes.add(
-                "With this pg_failover_delay an unreachable primary would have been waited for %d s instead of %d s. Each decision is repeated at its recorded time."
-                        .formatted(other.toSeconds(), delay.toSeconds())));
+        overrides
+                .failoverDelay()
+                .filter(other -> !other.equals(delay))
+                .ifPresent(other -> notes.add(
+                        "With this pg_failover_delay an unreachable primary would have been waited for %d s instead of %d s. Each decision is repeated at its recorded time."
+                                .formatted(other.toSeconds(), delay.toSeconds())));
         if (!before.isStandby()
                 && overrides
                         .rpoBytes()

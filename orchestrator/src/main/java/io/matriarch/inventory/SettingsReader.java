@@ -96,7 +96,9 @@ final class SettingsReader {
                 shared.backupSecrets(),
                 shared.baselines());
         host.get(NamedSetting.FAILOVER_DELAY.key())
-                .ifPresent(value -> FailoverDelay.objection(FailoverDelay.of(settings.settings()), settings.settings().rto())
+                .ifPresent(value -> FailoverDelay.objection(
+                                FailoverDelay.of(settings.settings()),
+                                settings.settings().rto())
                         .ifPresent(rule -> reader.findings().error(value, rule)));
         known.put(values, settings);
         return settings;

@@ -1,7 +1,5 @@
 package io.matriarch.cluster;
 
-import akka.persistence.testkit.ProcessingResult;
-import java.util.concurrent.CompletableFuture;
 import static io.matriarch.testing.Scene.CLUSTER;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +11,7 @@ import akka.actor.typed.ActorRef;
 import akka.persistence.testkit.JournalOperation;
 import akka.persistence.testkit.PersistenceTestKitPlugin;
 import akka.persistence.testkit.ProcessingPolicy;
+import akka.persistence.testkit.ProcessingResult;
 import akka.persistence.testkit.ProcessingSuccess;
 import akka.persistence.testkit.WriteEvents;
 import akka.persistence.testkit.javadsl.PersistenceTestKit;
@@ -48,6 +47,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -72,25 +72,28 @@ class ClusterActorTest {
     }
 
     @Test
-void survivesAFloodOfReadsBehindASlowJournalWrite() {
- var written = new CompletableFuture<ProcessingResult>();
- journal.withPolicy((_, operation) -> operation instanceof WriteEvents ? written.orTimeout(10, TimeUnit.SECONDS).join() : ProcessingSuccess.getInstance());
- var cluster = start();
- var view = kit.<ClusterView>createTestProbe();
- cluster.tell(new ClusterActor.GetView(view.getRef()));
- view.receiveMessage(java.time.Duration.ofSeconds(10));
+    void survivesAFloodOfReadsBehindASlowJournalWrite() {
+        var written = new CompletableFuture<ProcessingResult>();
+        journal.withPolicy((_, operation) -> operation instanceof WriteEvents
+                ? written.orTimeout(10, TimeUnit.SECONDS).join()
+                : ProcessingSuccess.getInstance());
+        var cluster = start();
+        var view = kit.<ClusterView>createTestProbe();
+        cluster.tell(new ClusterActor.GetView(view.getRef()));
+        view.receiveMessage(java.time.Duration.ofSeconds(10));
 
- cluster.tell(new ClusterActor.Execute(new ClusterCommand.Apply(Scene.declaration()), kit.system().ignoreRef()));
- for (var read = 0; read < 4_000; read++) {
-   cluster.tell(new ClusterActor.GetView(view.getRef()));
- }
- written.complete(ProcessingSuccess.getInstance());
+        cluster.tell(new ClusterActor.Execute(
+                new ClusterCommand.Apply(Scene.declaration()), kit.system().ignoreRef()));
+        for (var read = 0; read < 4_000; read++) {
+            cluster.tell(new ClusterActor.GetView(view.getRef()));
+        }
+        written.complete(ProcessingSuccess.getInstance());
 
- view.receiveSeveralMessages(WaitingReads.LIMIT, java.time.Duration.ofSeconds(10));
- view.expectNoMessage();
- cluster.tell(new ClusterActor.GetView(view.getRef()));
- assertThat(view.receiveMessage().state().instances()).hasSize(3);
-}
+        view.receiveSeveralMessages(WaitingReads.LIMIT, java.time.Duration.ofSeconds(10));
+        view.expectNoMessage();
+        cluster.tell(new ClusterActor.GetView(view.getRef()));
+        assertThat(view.receiveMessage().state().instances()).hasSize(3);
+    }
 
     @Test
     void recordsTheBootstrapBeforeAnyAgentHearsOfIt() {

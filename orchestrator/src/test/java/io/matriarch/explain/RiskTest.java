@@ -55,23 +55,27 @@ class RiskTest {
     }
 
     @Test
-void warnsOfAPrimaryWithoutItsAgentWhereNoDeadlineStopsIt() {
- var alone = StandbyRecord.settled(new Epoch(1), StandbySet.NONE);
+    void warnsOfAPrimaryWithoutItsAgentWhereNoDeadlineStopsIt() {
+        var alone = StandbyRecord.settled(new Epoch(1), StandbySet.NONE);
 
- assertThat(codes(risk(aQuorumCluster().agentVanishes(1)))).containsExactly("primary-without-agent");
- assertThat(codes(risk(aQuorumCluster().agentVanishes(1).etcdFallsSilent()))).contains("primary-without-agent");
- for (var scene : List.of(aCluster(), aQuorumCluster().recorded(alone, 8), aQuorumCluster().fencedOverSsh(1))) {
-   assertThat(codes(risk(scene.agentVanishes(1)))).doesNotContain("primary-without-agent");
- }
-}
+        assertThat(codes(risk(aQuorumCluster().agentVanishes(1)))).containsExactly("primary-without-agent");
+        assertThat(codes(risk(aQuorumCluster().agentVanishes(1).etcdFallsSilent())))
+                .contains("primary-without-agent");
+        for (var scene : List.of(
+                aCluster(),
+                aQuorumCluster().recorded(alone, 8),
+                aQuorumCluster().fencedOverSsh(1))) {
+            assertThat(codes(risk(scene.agentVanishes(1)))).doesNotContain("primary-without-agent");
+        }
+    }
 
     @Test
-void theFailoverDelayRunsBesideTheFencing() {
- assertThat(risk(aQuorumCluster().withFailoverDelay(8)).outageSeconds()).contains(8.3);
- assertThat(risk(aCluster().withFailoverDelay(8)).outageSeconds()).contains(10.3);
- assertThat(risk(aCluster().withFailoverDelay(20)).outageSeconds()).contains(20.3);
- assertThat(codes(risk(aQuorumCluster().withFailoverDelay(20)))).isEmpty();
-}
+    void theFailoverDelayRunsBesideTheFencing() {
+        assertThat(risk(aQuorumCluster().withFailoverDelay(8)).outageSeconds()).contains(8.3);
+        assertThat(risk(aCluster().withFailoverDelay(8)).outageSeconds()).contains(10.3);
+        assertThat(risk(aCluster().withFailoverDelay(20)).outageSeconds()).contains(20.3);
+        assertThat(codes(risk(aQuorumCluster().withFailoverDelay(20)))).isEmpty();
+    }
 
     @Test
     void namesTheStandbyThatTheFailoverThenPromotes() {

@@ -38,18 +38,23 @@ class WhatIfTest {
     }
 
     @Test
-void theFailoverDelayIsRecordedAndCanBeChangedWithinTheRto() {
- var scene = Failures.hostLost(aCluster().withFailoverDelay(15), "0/3008000", "0/3000000");
- Failures.promoted(scene.after(Duration.ofSeconds(5)).react());
+    void theFailoverDelayIsRecordedAndCanBeChangedWithinTheRto() {
+        var scene = Failures.hostLost(aCluster().withFailoverDelay(15), "0/3008000", "0/3000000");
+        Failures.promoted(scene.after(Duration.ofSeconds(5)).react());
 
- assertThat(Failures.log(Failures.journal(scene)).explainLast(scene.now(), Optional.empty()).phases())
-   .extracting(Explanation.Phase::name, Explanation.Phase::description).contains(tuple("wait", "for the primary to return within pg_failover_delay"));
- assertThat(whatIf(scene, "pg_rto=30").result()).isEqualTo("same");
- assertThat(whatIf(scene, "pg_failover_delay=0").summary()).endsWith("\"promote pg-test-2\" instead of \"wait\".");
- assertThat(whatIf(scene, "pg_failover_delay=20s").summary()).endsWith("\"wait\" instead of \"promote pg-test-2\".");
- assertThat(whatIf(scene, "pg_failover_delay=21").summary()).contains("must be at most 20 s");
- assertThat(whatIf(scene, "pg_rto=15").summary()).contains("must be at most 10 s");
-}
+        assertThat(Failures.log(Failures.journal(scene))
+                        .explainLast(scene.now(), Optional.empty())
+                        .phases())
+                .extracting(Explanation.Phase::name, Explanation.Phase::description)
+                .contains(tuple("wait", "for the primary to return within pg_failover_delay"));
+        assertThat(whatIf(scene, "pg_rto=30").result()).isEqualTo("same");
+        assertThat(whatIf(scene, "pg_failover_delay=0").summary())
+                .endsWith("\"promote pg-test-2\" instead of \"wait\".");
+        assertThat(whatIf(scene, "pg_failover_delay=20s").summary())
+                .endsWith("\"wait\" instead of \"promote pg-test-2\".");
+        assertThat(whatIf(scene, "pg_failover_delay=21").summary()).contains("must be at most 20 s");
+        assertThat(whatIf(scene, "pg_rto=15").summary()).contains("must be at most 10 s");
+    }
 
     @Test
     void unchangedSettingsGiveTheRecordedDecisions() {

@@ -1,6 +1,5 @@
 package io.matriarch.inventory;
 
-import io.matriarch.failover.internal.FailoverDelay;
 import static io.matriarch.inventory.Inventories.accepted;
 import static io.matriarch.inventory.Inventories.assertError;
 import static io.matriarch.inventory.Inventories.assertErrors;
@@ -10,6 +9,7 @@ import static io.matriarch.inventory.Inventories.orders;
 import static io.matriarch.inventory.Inventories.ordersWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.inventory.InventoryNotice.Kind;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.ClusterName;
@@ -46,12 +46,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InventorySettingsTest {
 
     @Test
-void theFailoverDelayHasToFitIntoTheRto() {
- assertThat(FailoverDelay.of(orders("pg_failover_delay: 20").spec().settings())).hasSeconds(20);
- assertThat(FailoverDelay.of(orders("pg_failover_delay: 1min", "pg_rto: wide").spec().settings())).hasSeconds(60);
- assertThat(Inventories.refused(ordersWith("pg_failover_delay: 11s", "pg_rto: 15"))).singleElement().asString()
-   .contains(".yml", "11s", "must be at most 10 s, which is pg_rto (15 s) less 5 s for a promotion");
-}
+    void theFailoverDelayHasToFitIntoTheRto() {
+        assertThat(FailoverDelay.of(orders("pg_failover_delay: 20").spec().settings()))
+                .hasSeconds(20);
+        assertThat(FailoverDelay.of(
+                        orders("pg_failover_delay: 1min", "pg_rto: wide").spec().settings()))
+                .hasSeconds(60);
+        assertThat(Inventories.refused(ordersWith("pg_failover_delay: 11s", "pg_rto: 15")))
+                .singleElement()
+                .asString()
+                .contains(".yml", "11s", "must be at most 10 s, which is pg_rto (15 s) less 5 s for a promotion");
+    }
 
     @Test
     void takesTheDefaultsForWhatIsNotDeclared() {
@@ -334,7 +339,11 @@ void theFailoverDelayHasToFitIntoTheRto() {
             strings = {
                 "pg_rto: 8",
                 "pg_rto: 3601",
-                "pg_rto: soon", "pg_failover_delay: 21", "pg_failover_delay: -1", "pg_failover_delay: 1500ms", "pg_failover_delay: 99999999999999999999",
+                "pg_rto: soon",
+                "pg_failover_delay: 21",
+                "pg_failover_delay: -1",
+                "pg_failover_delay: 1500ms",
+                "pg_failover_delay: 99999999999999999999",
                 "pg_rpo: -1",
                 "pg_rpo: 1XB",
                 "pg_conf: [oltp.yml]",

@@ -49,7 +49,8 @@ public record DecisionInputs(
         Optional<ZonePolicy> zones,
         Optional<Integer> syncNodeCount,
         Optional<GivenUp> givenUp,
-        Optional<MajorUpgrade> majorUpgrade, Optional<Duration> failoverDelay) {
+        Optional<MajorUpgrade> majorUpgrade,
+        Optional<Duration> failoverDelay) {
 
     public DecisionInputs {
         instances = List.copyOf(instances);
@@ -57,23 +58,43 @@ public record DecisionInputs(
 
     /** Without a failover delay. */
     public DecisionInputs(
-        Duration rto,
-        long rpoBytes,
-        Epoch epoch,
-        Leadership leader,
-        List<InstanceState> instances,
-        StandbySet standbys,
-        boolean paused,
-        Optional<SystemIdentifier> system,
-        Optional<UpstreamSpec> upstream,
-        Optional<Suspicion> suspicion,
-        Optional<LeadershipChange> change,
-        Optional<Request> request,
-        Observed observed,
-        Optional<ZonePolicy> zones,
-        Optional<Integer> syncNodeCount,
-        Optional<GivenUp> givenUp,
-        Optional<MajorUpgrade> majorUpgrade) { this(rto, rpoBytes, epoch, leader, instances, standbys, paused, system, upstream, suspicion, change, request, observed, zones, syncNodeCount, givenUp, majorUpgrade, Optional.empty()); }
+            Duration rto,
+            long rpoBytes,
+            Epoch epoch,
+            Leadership leader,
+            List<InstanceState> instances,
+            StandbySet standbys,
+            boolean paused,
+            Optional<SystemIdentifier> system,
+            Optional<UpstreamSpec> upstream,
+            Optional<Suspicion> suspicion,
+            Optional<LeadershipChange> change,
+            Optional<Request> request,
+            Observed observed,
+            Optional<ZonePolicy> zones,
+            Optional<Integer> syncNodeCount,
+            Optional<GivenUp> givenUp,
+            Optional<MajorUpgrade> majorUpgrade) {
+        this(
+                rto,
+                rpoBytes,
+                epoch,
+                leader,
+                instances,
+                standbys,
+                paused,
+                system,
+                upstream,
+                suspicion,
+                change,
+                request,
+                observed,
+                zones,
+                syncNodeCount,
+                givenUp,
+                majorUpgrade,
+                Optional.empty());
+    }
 
     /** Without WAL that was given up, and without a major upgrade. */
     public DecisionInputs(

@@ -461,7 +461,8 @@ public record NamedSetting<T>(
     /** Whether all members have the cluster's value, because each has to know what the others do. */
     public boolean isClusterWide() {
         return List.of(
-                        FAILOVER_DELAY, SWITCHOVER_DRAIN,
+                        FAILOVER_DELAY,
+                        SWITCHOVER_DRAIN,
                         SWITCHOVER_PREWARM,
                         CROSS_ZONE_SYNC,
                         PREFERRED_ZONE,

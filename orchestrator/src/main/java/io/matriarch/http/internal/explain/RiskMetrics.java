@@ -32,7 +32,8 @@ public final class RiskMetrics {
             "disk",
             "site-link",
             "site-role",
-            "commits", "agent");
+            "commits",
+            "agent");
 
     private final MultiGauge possible;
     private final MultiGauge outages;
@@ -127,7 +128,7 @@ public final class RiskMetrics {
             case "no-standby-in-other-zone" -> "zones";
             case "commits-wait", "primary-closed" -> "commits";
             case "primary-without-agent" -> "agent";
- case "slots-not-ready" -> "slots";
+            case "slots-not-ready" -> "slots";
             // The exporter's figures have alerts of their own.
             case "wraparound" -> "";
             case "condition", "clock-differs" -> "condition";
