@@ -5,6 +5,7 @@ import static io.matriarch.inventory.internal.variable.InventoryKey.Scope.CLUSTE
 import static io.matriarch.inventory.internal.variable.InventoryKey.Scope.HOST;
 import static io.matriarch.inventory.internal.variable.InventoryKey.Scope.SAME_ON_ALL_HOSTS;
 
+import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.inventory.internal.variable.InventoryKey.Parser;
 import io.matriarch.inventory.internal.variable.InventoryKey.Scalar;
 import io.matriarch.inventory.internal.variable.InventoryKey.Scope;
@@ -163,6 +164,11 @@ public final class InventoryKeys {
         if (!setting.isClusterWide()) {
             return key(setting.key(), CLUSTER_OR_HOST, setting.byDefault(), setting.meaning())
                     .shownAs(settings -> settings.declared(setting));
+        }
+        if (setting.equals(NamedSetting.FAILOVER_DELAY)) {
+            return key(setting.key(), CLUSTER, setting.byDefault(), setting.meaning())
+                    .comparedBy(FailoverDelay::of)
+                    .shownAs(settings -> FailoverDelay.of(settings).toSeconds() + " s");
         }
         return key(setting.key(), CLUSTER, setting.byDefault(), setting.meaning())
                 .comparedBy(settings -> settings.value(setting))
