@@ -80,8 +80,8 @@ final class Turn {
     private final long toldFreezeNanos;
     private boolean toBeGuarded;
 
-/** Whether the watchdog may have another order than {@link #deadline} says, as one from the previous agent. */
-private boolean orderIsDue;
+    /** Whether the watchdog may have another order than {@link #deadline} says, as one from the previous agent. */
+    private boolean orderIsDue;
 
     private long lastId;
     private long seed;
@@ -114,7 +114,8 @@ private boolean orderIsDue;
         guarded = state.guardedNanos();
         wrote = state.server().mayWrite();
         toldFreezeNanos = state.server().deadline().freezeNanos();
-        lastId = state.lastId(); orderIsDue = lastId == 0;
+        lastId = state.lastId();
+        orderIsDue = lastId == 0;
         seed = state.seed();
         quietUntil = now + LONGEST_SLEEP.toNanos();
         wakeAt = quietUntil;
@@ -190,7 +191,8 @@ private boolean orderIsDue;
     }
 
     /** The next deadline counts before it is acknowledged, like the first one of a server that was found running. */
-    void restartDeadline() { orderIsDue = true;
+    void restartDeadline() {
+        orderIsDue = true;
         deadline = Optional.empty();
         guarded = Optional.empty();
     }

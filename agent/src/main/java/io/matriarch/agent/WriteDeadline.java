@@ -55,8 +55,11 @@ record WriteDeadline(
                                 && pledge.waiver().isEmpty());
         };
         // The previous agent may have died between removing its waiver and arming the watchdog.
-var lastWaiver = pledge.waiver().or(() -> primaryOf.filter(_ -> vigil instanceof Vigil.Rest).map(epoch -> new Waiver(epoch, StandbySet.NONE)));
-return new WriteDeadline(primaryOf, frozenSince, false, lastWaiver, now, 0);
+        var lastWaiver = pledge.waiver()
+                .or(() -> primaryOf
+                        .filter(_ -> vigil instanceof Vigil.Rest)
+                        .map(epoch -> new Waiver(epoch, StandbySet.NONE)));
+        return new WriteDeadline(primaryOf, frozenSince, false, lastWaiver, now, 0);
     }
 
     boolean isFrozen() {

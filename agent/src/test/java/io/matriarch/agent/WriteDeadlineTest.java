@@ -168,11 +168,15 @@ class WriteDeadlineTest {
         var world = quorumPrimary();
         world.etcdAnswers = false;
         assertRunsOn(world.freezes(ofMinutes(5)).runs(ofMinutes(1)));
-        assertThat(world.actions).noneMatch(action -> action instanceof Action.MoveDeadline move && move.untilNanos().isPresent());
+        assertThat(world.actions)
+                .noneMatch(action -> action instanceof Action.MoveDeadline move
+                        && move.untilNanos().isPresent());
 
         world.vigil = new Vigil.Unwatched();
         assertRunsOn(world.freezes(ofMinutes(5)).agentRestarts().runs(ofMinutes(1)));
-        assertThat(world.actions).noneMatch(action -> action instanceof Action.MoveDeadline move && move.untilNanos().isPresent());
+        assertThat(world.actions)
+                .noneMatch(action -> action instanceof Action.MoveDeadline move
+                        && move.untilNanos().isPresent());
         assertThat(world.works()).as("the persisted set may be outdated").doesNotContain("Count");
     }
 
@@ -237,7 +241,9 @@ class WriteDeadlineTest {
         world.etcdAnswers = false;
         assertRunsOn(world.freezes(ofMinutes(5)).runs(ofMinutes(1)));
         assertThat(world.report().authority()).isPositive();
-        assertThat(world.actions).noneMatch(action -> action instanceof Action.MoveDeadline move && move.untilNanos().isPresent());
+        assertThat(world.actions)
+                .noneMatch(action -> action instanceof Action.MoveDeadline move
+                        && move.untilNanos().isPresent());
     }
 
     @Test
@@ -294,10 +300,11 @@ class WriteDeadlineTest {
         }
     }
 
-@Test
-void aNewAgentWithAWaiverWithdrawsTheDeadlineThatItsPredecessorLeft() {
-var world = quorumPrimary();
-world.vigil = new Vigil.Guard(world.now + ofSeconds(5).toNanos(), ofSeconds(22).toNanos());
-assertRunsOn(world.agentRestarts().runs(ofMinutes(1)));
-}
+    @Test
+    void aNewAgentWithAWaiverWithdrawsTheDeadlineThatItsPredecessorLeft() {
+        var world = quorumPrimary();
+        world.vigil = new Vigil.Guard(
+                world.now + ofSeconds(5).toNanos(), ofSeconds(22).toNanos());
+        assertRunsOn(world.agentRestarts().runs(ofMinutes(1)));
+    }
 }

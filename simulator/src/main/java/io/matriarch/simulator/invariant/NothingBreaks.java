@@ -1,13 +1,13 @@
 package io.matriarch.simulator.invariant;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
 import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -32,8 +32,12 @@ final class NothingBreaks implements Checker {
     public void on(long atNanos, Happening happening) {
         if (happening instanceof Happening.WorkBegun(var instance, var work, var _) && !work.runsBeside()) {
             var running = underWay.computeIfAbsent(instance, _ -> new ArrayList<>());
-running.stream().filter(other -> !mayStartDuring(work, other)).forEach(other -> violated(atNanos, "%s starts on %s while %s is running".formatted(name(work), instance, name(other))));
-running.add(work);
+            running.stream()
+                    .filter(other -> !mayStartDuring(work, other))
+                    .forEach(other -> violated(
+                            atNanos,
+                            "%s starts on %s while %s is running".formatted(name(work), instance, name(other))));
+            running.add(work);
         } else if (happening instanceof Happening.WorkEnded(var instance, var work, var _)) {
             underWay.getOrDefault(instance, new ArrayList<>()).remove(work);
         } else if (happening instanceof Happening.AgentEnded(var instance, var why)) {
@@ -49,9 +53,12 @@ running.add(work);
         }
     }
 
-    private static boolean mayStartDuring(ServerWork work, ServerWork other) { return work instanceof ServerWork.Count && (other instanceof ServerWork.Converge || other instanceof ServerWork.Reconfigure); }
+    private static boolean mayStartDuring(ServerWork work, ServerWork other) {
+        return work instanceof ServerWork.Count
+                && (other instanceof ServerWork.Converge || other instanceof ServerWork.Reconfigure);
+    }
 
-private static String name(ServerWork work) {
+    private static String name(ServerWork work) {
         return work.getClass().getSimpleName();
     }
 

@@ -1,9 +1,9 @@
 package io.matriarch.simulator.invariant;
 
-import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.Happening;
@@ -56,11 +56,18 @@ class NothingBreaksTest {
                 .violates(RULE, "Converge starts on pg-sim-1 while StartPrimary is running");
     }
 
-@Test
-void onlyOneChangeOfTheSynchronousSetMayRunBesideCatalogWork() {
-var count = new Happening.WorkBegun(INSTANCE, new ServerWork.Count(Epoch.NONE, StandbySet.NONE, false), Epoch.NONE);
-var story = Story.begin().happens(new Happening.WorkBegun(INSTANCE, new ServerWork.Converge(), Epoch.NONE)).happens(count).keeps(RULE);
-story.happens(count).violates(RULE, "Count starts on pg-sim-1 while Count is running");
-Story.begin().happens(new Happening.WorkBegun(INSTANCE, new ServerWork.StartPrimary(), Epoch.NONE)).happens(count).violates(RULE, "while StartPrimary is running");
-}
+    @Test
+    void onlyOneChangeOfTheSynchronousSetMayRunBesideCatalogWork() {
+        var count =
+                new Happening.WorkBegun(INSTANCE, new ServerWork.Count(Epoch.NONE, StandbySet.NONE, false), Epoch.NONE);
+        var story = Story.begin()
+                .happens(new Happening.WorkBegun(INSTANCE, new ServerWork.Converge(), Epoch.NONE))
+                .happens(count)
+                .keeps(RULE);
+        story.happens(count).violates(RULE, "Count starts on pg-sim-1 while Count is running");
+        Story.begin()
+                .happens(new Happening.WorkBegun(INSTANCE, new ServerWork.StartPrimary(), Epoch.NONE))
+                .happens(count)
+                .violates(RULE, "while StartPrimary is running");
+    }
 }

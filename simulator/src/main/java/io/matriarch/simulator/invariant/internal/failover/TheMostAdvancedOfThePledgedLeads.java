@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
-import java.util.stream.Stream;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
@@ -35,6 +34,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * In quorum mode, after a revocation: whoever is said to have pledged has, on disk, and has said so, with the position that counts; and of every set of standbys that may have
@@ -193,8 +193,11 @@ public final class TheMostAdvancedOfThePledgedLeads implements Checker {
 
     private boolean isPreferred(String writer, ClusterState state, InstanceSpec other, InstanceId chosen) {
         // The decision may have used a report that came a moment before it.
-var knowledge = scene.hearsay().orchestratorsOf(writer).stream().flatMap(orchestrator -> Stream.of(decisions.certainNanos(), decisions.lastNanos()).map(until -> scene.hearsay().known(orchestrator, until)));
-return knowledge.allMatch(words -> { var its = words.get(other.id());
+        var knowledge = scene.hearsay().orchestratorsOf(writer).stream()
+                .flatMap(orchestrator -> Stream.of(decisions.certainNanos(), decisions.lastNanos())
+                        .map(until -> scene.hearsay().known(orchestrator, until)));
+        return knowledge.allMatch(words -> {
+            var its = words.get(other.id());
             var chosens = words.get(chosen);
             return its != null
                     && chosens != null
