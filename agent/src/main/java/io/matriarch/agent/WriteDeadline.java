@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.internal.deadman.Waiver;
+import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -141,12 +142,10 @@ record WriteDeadline(
 
     /** Clients of a frozen server hang, so it is killed {@code pg_rto} after the last renewal. */
     private static Duration longestFreeze(AgentConfig config) {
+        var lease = Timings.of(config.settings()).lease();
         return config.paused().orElse(false) || config.keepsHandsOff()
                 ? UNLIMITED
-                : config.settings()
-                        .rto()
-                        .minus(config.lease().ttl())
-                        .plus(config.lease().margin());
+                : config.settings().rto().minus(lease.ttl()).plus(lease.margin());
     }
 
     static boolean isTimeToKill(Turn turn) {

@@ -6,6 +6,7 @@ import static io.matriarch.agent.AgentProcesses.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.AgentProcesses.Agent;
+import io.matriarch.agent.postgres.Processes;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Appeal;
 import io.matriarch.protocol.agent.Assignment;
@@ -280,19 +281,23 @@ class AgentIT {
     }
 
     @Test
-    void killsPostgresBeforeTheLeaseCanRunOutWhenEtcdIsFrozen() throws Exception {
+    void freezesPostgresBeforeTheLeaseCanRunOutWhenEtcdIsFrozen() throws Exception {
         useExpiringLease();
         var agent = leader();
         var postmaster = agent.postmaster();
         etcd.freeze();
         var frozen = System.nanoTime();
-        Eventually.within(
-                EXPIRING.ttl(),
-                () -> !ProcessHandle.of(postmaster).map(ProcessHandle::isAlive).orElse(false));
+        Eventually.within(EXPIRING.ttl(), () -> isFrozen(postmaster));
         assertThat(Duration.ofNanos(System.nanoTime() - frozen)).isLessThan(EXPIRING.ttl());
         assertThat(agent.rest("/primary")).isEqualTo(503);
         etcd.thaw();
+        Eventually.within(LIMIT, () -> !isFrozen(postmaster));
         agent.channel().awaitReport(LIMIT, AgentIT::leads);
+        assertThat(agent.postmaster()).isEqualTo(postmaster);
+    }
+
+    private static boolean isFrozen(long pid) {
+        return Processes.alive(pid).filter(process -> process.isStopped()).isPresent();
     }
 
     @Test
@@ -337,9 +342,7 @@ class AgentIT {
 
         two.killAgent();
         two.killPostmaster();
-        Eventually.within(
-                EXPIRING.ttl(),
-                () -> !ProcessHandle.of(postmaster).map(ProcessHandle::isAlive).orElse(false));
+        Eventually.within(EXPIRING.ttl(), () -> isFrozen(postmaster));
         etcd.thaw();
     }
 

@@ -201,7 +201,8 @@ public final class AgentProcesses implements AutoCloseable {
 
         /** As the watchdog process has it, on the clock of {@link System#nanoTime}. */
         long writeDeadline() {
-            return DeadmanLink.deadlineAt(home.resolve("agent/deadman.sock"), 0).filter(deadline -> deadline != 0)
+            return DeadmanLink.deadlineAt(home.resolve("agent/deadman.sock"), 0)
+                    .filter(deadline -> deadline != 0)
                     .orElseThrow(() -> new AssertionError("the watchdog has no deadline:\n" + story()));
         }
 
