@@ -426,6 +426,8 @@ public final class AgentProcesses implements AutoCloseable {
                     .endAll(new Waiting(Ticker.system(), Pause.real()));
             if (Files.exists(home.resolve("data/postmaster.pid"))) {
                 killPostmaster();
+                // The children of a frozen server do not notice that the postmaster has died.
+                ProcessHandle.allProcesses().filter(this::isOurs).forEach(ProcessHandle::destroyForcibly);
                 Eventually.within(LIMIT, () -> ProcessHandle.allProcesses().noneMatch(this::isOurs));
             }
         }
