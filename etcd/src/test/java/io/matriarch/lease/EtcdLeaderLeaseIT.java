@@ -347,7 +347,8 @@ class EtcdLeaderLeaseIT {
         var slow = remember(new EtcdLeaderLease(channels, "/pg/", InstanceId.parse("pg-test-1"), Ticker.system()));
 
         assertThat(slow.renew(held, PATIENCE)).isEqualTo(new Renewal.Renewed(TTL));
-        assertThat(slow.recordLag(held, true, PATIENCE)).isTrue();
+        // A record is a read and a write, so it needs more time than a renewal. A third of this is still too short.
+        assertThat(slow.recordLag(held, true, Duration.ofMillis(3200))).isTrue();
     }
 
     @Test
