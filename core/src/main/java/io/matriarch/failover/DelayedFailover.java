@@ -19,11 +19,8 @@ import java.util.TreeSet;
 /** Holds back the fencing and replacement of an unreachable primary for {@code pg_failover_delay}. It never permits anything. */
 record DelayedFailover(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
 
-    /** What becomes of the answer of the durability mode's rule. */
-    Assessment applyTo(Assessment answer, LeaderCondition condition) {
-        if (!isInForce() || !isWaitedFor(condition)) {
-            return answer;
-        }
+    /** What becomes of the answer of the durability mode's rule, while the delay is in force. */
+    Assessment applyTo(Assessment answer) {
         var passed = "; pg_failover_delay (%d s) has passed".formatted(delay().toSeconds());
         return switch (answer) {
             case Assessment.Revoke a ->
@@ -60,31 +57,18 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
     }
 
     /** Once a failover has taken a later epoch, the primary cannot simply go on. */
-    private boolean isInForce() {
+    boolean isInForce() {
         return state.suspicion().isPresent() && leader.epoch().equals(state.epoch()) && delay().isPositive();
     }
 
-    private boolean isWaitedFor(LeaderCondition condition) {
-        return switch (condition) {
-            case LeaderCondition.Unreachable _ -> !isKnownToBeDead();
-            case LeaderCondition.Unhealthy unhealthy ->
-                switch (unhealthy.trouble()) {
-                    case DESERTED -> true;
-                    case COMMITS_HANG, SILENT, ON_ITS_WAY -> hasReturned();
-                    case NO_ROOM, ENDING -> false;
-                };
-            case LeaderCondition.Well _, LeaderCondition.Working _, LeaderCondition.Stopped _ -> false;
-        };
-    }
-
-    private boolean isKnownToBeDead() {
+    boolean isKnownToBeDead() {
         var standbys = new SynchronousStandbys(state, leader, seen, timings, now);
         return primary().changes().fencedSinceReport()
                 || primary().postgres().filter(PostgresReport::isStopped).isPresent()
                 || (standbys.isProbedAs(HostProbe.Result.REFUSED) && !standbys.isProbedAs(HostProbe.Result.ACCEPTED));
     }
 
-    private boolean hasReturned() {
+    boolean hasReturned() {
         return primary().isAttached()
                 && primary().contact().since().isAfter(suspicion().since());
     }

@@ -67,7 +67,21 @@ public final class FailoverPolicy {
     }
 
     private Assessment delayed(Assessment answer, LeaderCondition condition) {
-        return new DelayedFailover(state, leader, seen, timings, now).applyTo(answer, condition);
+        var delay = new DelayedFailover(state, leader, seen, timings, now);
+        return delay.isInForce() && isWaitedFor(condition, delay) ? delay.applyTo(answer) : answer;
+    }
+
+    private static boolean isWaitedFor(LeaderCondition condition, DelayedFailover delay) {
+        return switch (condition) {
+            case LeaderCondition.Unreachable _ -> !delay.isKnownToBeDead();
+            case LeaderCondition.Unhealthy unhealthy ->
+                switch (unhealthy.trouble()) {
+                    case DESERTED -> true;
+                    case COMMITS_HANG, SILENT, ON_ITS_WAY -> delay.hasReturned();
+                    case NO_ROOM, ENDING -> false;
+                };
+            case LeaderCondition.Well _, LeaderCondition.Working _, LeaderCondition.Stopped _ -> false;
+        };
     }
 
     /** The quorum rule also holds after a change to async mode for as long as commits wait for standbys: until then the lease proves nothing. */
