@@ -25,9 +25,9 @@ class SightingsTest {
     void aHostThatCannotBeLoggedInToForAFenceIsNotAskedForOneForEver() {
         var scene = aCluster()
                 .agentVanishes(1)
-                .after(Duration.ofSeconds(19))
+                .after(Duration.ofSeconds(9))
                 .leaseRunsOut()
-                .after(Duration.ofSeconds(1))
+                .after(Duration.ofSeconds(11))
                 .cutOffStandbyAt(2, "0/3000000")
                 .cutOffStandbyAt(3, "0/3000000");
         assertThat(scene.assessed())

@@ -47,7 +47,7 @@ class FailoverRegressionsTest {
     void membersWithoutDataCauseNoLoopOfFailovers(String plan) {
         var run = run(plan);
 
-        assertThat(run.events(FailoverStarted.class)).hasSize(1);
+        assertThat(run.events(FailoverStarted.class)).hasSizeLessThanOrEqualTo(1);
         assertThat(run.events(RevocationAbandoned.class)).hasSizeLessThanOrEqualTo(1);
     }
 

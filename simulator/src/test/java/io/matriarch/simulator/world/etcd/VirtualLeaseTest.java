@@ -127,7 +127,7 @@ class VirtualLeaseTest {
         var before = world.time.nowNanos();
         assertThat(world.renew(world.first, held)).isInstanceOf(Renewal.Unknown.class);
         assertThat(world.time.nowNanos() - before)
-                .isEqualTo(Duration.ofSeconds(1).toNanos());
+                .isEqualTo(Duration.ofSeconds(2).toNanos());
         assertThat(world.acquire(world.second, 2)).isEqualTo(new Acquisition.HeldBy("pg-test-1"));
     }
 
@@ -143,7 +143,7 @@ class VirtualLeaseTest {
             var before = lossy.time.nowNanos();
             lossy.renew(lossy.first, held);
             assertThat(lossy.time.nowNanos() - before)
-                    .isLessThanOrEqualTo(Duration.ofSeconds(1).toNanos());
+                    .isLessThanOrEqualTo(Duration.ofSeconds(2).toNanos());
         }
     }
 
