@@ -179,7 +179,7 @@ class SimulateCommandTest {
                 .contains("== quorum-busy, seeds 1..40")
                 .contains("== storage, seeds 1..300")
                 .contains("== operations, seeds 1..210")
-                .contains("gate: 6,044 seeds");
+                .contains("gate: 6,244 seeds");
         broken.put(1_100L, Invariant.NO_FLAPPING);
         assertThat(simulate("--gate")).isEqualTo(3);
     }
