@@ -47,7 +47,8 @@ class FailoverRegressionsTest {
     void membersWithoutDataCauseNoLoopOfFailovers(String plan) {
         var run = run(plan);
 
-        assertThat(run.events(FailoverStarted.class)).hasSizeLessThanOrEqualTo(1);
+        // A primary whose volume comes back is restarted in place.
+        assertThat(run.events(FailoverStarted.class)).hasSize(plan.endsWith("other-volumes") ? 0 : 1);
         assertThat(run.events(RevocationAbandoned.class)).hasSizeLessThanOrEqualTo(1);
     }
 
