@@ -42,8 +42,8 @@ PARAMETERS = {
     "recovery_init_sync_method": "syncfs",
     "log_lock_waits": "on",
     "tcp_keepalives_idle": "5",
-    "tcp_keepalives_interval": "2",
-    "tcp_keepalives_count": "3",
+    "tcp_keepalives_interval": "5",
+    "tcp_keepalives_count": "8",
     "timezone": "UTC",
     "log_timezone": "UTC",
 }

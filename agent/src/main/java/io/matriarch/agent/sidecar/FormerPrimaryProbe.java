@@ -7,6 +7,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,6 +24,7 @@ final class FormerPrimaryProbe {
 
     private final Ticker ticker;
     private volatile Optional<Attempt> early = Optional.empty();
+    private volatile List<InetSocketAddress> withoutAgent = List.of();
 
     FormerPrimaryProbe(Ticker ticker) {
         this.ticker = ticker;
@@ -41,7 +43,17 @@ final class FormerPrimaryProbe {
         return (recent.isEmpty() || recent.get().reachable().join()) && answers(address);
     }
 
-    private static boolean answers(InetSocketAddress address) {
+    /** @param servers those whose agents answer none of HAProxy's checks now */
+    void noteSilentAgents(List<InetSocketAddress> servers) {
+        withoutAgent = servers;
+    }
+
+    /** Without its agent, a former primary's pooler stays with a server that is frozen, or whose commits hang. */
+    boolean canFinishTransactions(InetSocketAddress address) {
+        return !withoutAgent.contains(address) && isReachable(address);
+    }
+
+    static boolean answers(InetSocketAddress address) {
         try (var socket = new Socket()) {
             socket.connect(address, HANDSHAKE_MILLIS);
             return true;

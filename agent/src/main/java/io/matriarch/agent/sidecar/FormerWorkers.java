@@ -1,11 +1,11 @@
 package io.matriarch.agent.sidecar;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.MatchResult;
+import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Processes of HAProxy that have handed their ports on, and end with their last client. They check no server any more, so their clients
@@ -16,10 +16,6 @@ import java.util.stream.Stream;
 final class FormerWorkers {
 
     private static final Pattern FORMER = Pattern.compile("(?m)^(\\d+) +worker ");
-    private static final Pattern DOWN = Pattern.compile("set server (\\S+)/(\\S+) health down");
-    /** A row of {@code show stat}. A refused check does not count: then only the agent may be away. */
-    private static final Pattern UNREACHABLE =
-            Pattern.compile("(?m)^([^,\\n]+),([^,\\n]+),.*,DOWN.*(?:L4TOUT|No route to host|is unreachable)");
 
     private final Path master;
 
@@ -28,25 +24,13 @@ final class FormerWorkers {
         this.master = master;
     }
 
-    /** Disconnects their clients from servers that are down by these orders. */
-    void obey(List<String> orders) throws IOException {
-        disconnect(orders.stream().flatMap(order -> DOWN.matcher(order).results()));
-    }
-
-    /**
-     * Disconnects their clients from hosts that the current worker's checks cannot reach. A lost host sends no reset, and the reload after a
-     * quick failover comes before the checks have failed.
-     */
-    void disconnectFromLostHosts(Path currentWorker) throws IOException {
-        var servers = SidecarProcess.ask(currentWorker, "show stat -1 4 -1");
-        disconnect(UNREACHABLE.matcher(servers).results());
-    }
-
-    /** @param servers each with the backend as its first group and the server as its second */
-    private void disconnect(Stream<MatchResult> servers) throws IOException {
-        var down = servers.map(server -> " be=%s srv=%s ".formatted(server.group(1), server.group(2)))
+    /** Disconnects their clients from these servers, each given as backend/server. */
+    void disconnect(Set<String> servers) throws IOException {
+        var down = servers.stream()
+                .map(server -> " be=%s ".formatted(server.replace("/", " srv=")))
                 .toList();
-        if (down.isEmpty()) {
+        // An HAProxy that a former agent has started may have no such socket.
+        if (down.isEmpty() || !Files.exists(master)) {
             return;
         }
         for (var worker : workers()) {

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -33,11 +34,19 @@ import java.util.stream.Stream;
 final class Haproxy {
 
     static final String ADMIN_SOCKET = "admin.sock";
-    private static final String MASTER_SOCKET = "master.sock";
+    static final String MASTER_SOCKET = "master.sock";
     private static final String STATE_FILE = "servers.state";
     private static final String CANCEL = "matriarch_cancel";
     private static final String ROOTS = "root.crt";
     private static final String WORKERS_MAP = "workers.map";
+
+    /** For each service, the server that gets new sessions while none passes its check. {@link Routing} fills it in. */
+    static final String FALLBACK_MAP = "fallback.map";
+
+    static final String NO_FALLBACK = "none";
+
+    /** HAProxy would apply it to a silent agent too, so {@link Routing} does its work. */
+    private static final Pattern SHUTDOWN_SESSIONS = Pattern.compile("on-marked-down\\s+shutdown-sessions");
 
     /** Holds until the next reload, which reads the map's file again. */
     static final String NO_OLD_WORKERS = "set map " + WORKERS_MAP + " old none";
@@ -83,6 +92,11 @@ final class Haproxy {
         files.put("haproxy.cfg", configuration + "\nglobal\n    description " + description + "\n");
         files.put(STATE_FILE, statesAtFirst(situation));
         files.put(WORKERS_MAP, "old maybe\n");
+        files.put(
+                FALLBACK_MAP,
+                services(situation).stream()
+                        .map(service -> name(situation, service) + " " + NO_FALLBACK + "\n")
+                        .collect(Collectors.joining()));
         return new Sidecar(
                 "haproxy",
                 "haproxy",
@@ -104,10 +118,10 @@ final class Haproxy {
 
     /**
      * Who leads the agent knows before the checks do: no connection goes to one that led a moment ago, and where only replicas serve none
-     * stays with one that leads now. The checks go on, and have the last word. In a standby cluster they are the only ones to speak, for
+     * goes to one that leads now. The checks go on, and have the last word. In a standby cluster they are the only ones to speak, for
      * its leader accepts no writes.
      */
-    private static List<String> orders(Situation situation) {
+    static List<String> orders(Situation situation) {
         if (situation.config().settings().inside().upstream().isPresent()) {
             return List.of();
         }
@@ -165,14 +179,14 @@ final class Haproxy {
         return destinations;
     }
 
-    private static List<ServiceSpec> services(Situation situation) {
+    static List<ServiceSpec> services(Situation situation) {
         var settings = situation.config().settings();
         return Stream.concat(settings.around().services().stream(), AtVirtualAddress.of(settings).stream())
                 .toList();
     }
 
     /** The port of the poolers that lead to the leader, where a service ends there: whoever is connected to one may stay. */
-    private static Optional<Integer> leaderPort(Situation situation, ServiceSpec service) {
+    static Optional<Integer> leaderPort(Situation situation, ServiceSpec service) {
         return situation
                 .config()
                 .settings()
@@ -184,7 +198,7 @@ final class Haproxy {
     }
 
     /** Where the service ends on each member. */
-    private static int port(Situation situation, ServiceSpec service) {
+    static int port(Situation situation, ServiceSpec service) {
         return leaderPort(situation, service).orElse(service.destinationPort());
     }
 
@@ -212,11 +226,11 @@ final class Haproxy {
                 // The keepalives that PostgreSQL has, so that a lost client's locks are released as soon.
                 "option tcpka",
                 "clitcpka-idle 5s",
-                "clitcpka-intvl 2s",
-                "clitcpka-cnt 3",
+                "clitcpka-intvl 5s",
+                "clitcpka-cnt 8",
                 "srvtcpka-idle 5s",
-                "srvtcpka-intvl 2s",
-                "srvtcpka-cnt 3",
+                "srvtcpka-intvl 5s",
+                "srvtcpka-cnt 8",
                 // For the answer of an agent that may be slow; a lost host fails the connection within one interval.
                 "timeout check %dms"
                         .formatted(Timings.of(situation.config().settings())
@@ -289,7 +303,7 @@ final class Haproxy {
                 "http-check send-state",
                 "http-check send meth OPTIONS uri " + check(service) + holdHeaders(service),
                 "http-check expect status 200",
-                "default-server " + service.options().orElseGet(this::serverOptions));
+                "default-server " + serverOptions(service));
         if (service.address().isEmpty()) {
             config.settings()
                     .around()
@@ -320,6 +334,23 @@ final class Haproxy {
                         "server local %s weight 0"
                                 .formatted(endpoint(config.address().value(), port)),
                         "use-server local if { nbsrv gt 0 }"));
+        if (hasFallback(service)) {
+            // Without "option persist", HAProxy ignores the rule for a server that is marked down.
+            body("option persist", "use-server %[fe_name,map(" + FALLBACK_MAP + ")] if { nbsrv eq 0 }");
+        }
+    }
+
+    /** Whether every primary passes its check. */
+    static boolean hasFallback(ServiceSpec service) {
+        return ServiceMembers.ASKS_WHO_LEADS.contains(service.check())
+                || List.of("/read-only", "/health").contains(service.check());
+    }
+
+    /** Whether sessions end when an agent refuses the check. A service's own options have to ask for that. */
+    static boolean endsRefusedSessions(ServiceSpec service) {
+        return service.options()
+                .map(own -> SHUTDOWN_SESSIONS.matcher(own).find())
+                .orElse(true);
     }
 
     /**
@@ -389,12 +420,18 @@ final class Haproxy {
                 : ServiceMembers.POOLED + service.check();
     }
 
+    private String serverOptions(ServiceSpec service) {
+        return service.options()
+                .map(own -> SHUTDOWN_SESSIONS.matcher(own).replaceAll(""))
+                .orElseGet(this::serverOptions);
+    }
+
     private String serverOptions() {
         var wanted = situation.config().settings().rto().dividedBy(CHECKS_WITHIN_RTO);
         var interval = wanted.compareTo(SHORTEST_INTERVAL) < 0
                 ? SHORTEST_INTERVAL
                 : wanted.compareTo(LONGEST_INTERVAL) > 0 ? LONGEST_INTERVAL : wanted;
-        return "inter %dms fastinter %dms downinter %dms rise 2 fall 2 on-marked-down shutdown-sessions"
+        return "inter %dms fastinter %dms downinter %dms rise 2 fall 2"
                 .formatted(interval.toMillis(), interval.toMillis() / 4, interval.toMillis() / 2);
     }
 

@@ -34,7 +34,8 @@ enum Hop {
         var settings = new TreeMap<String, String>();
         settings.put("default_pool_size", String.valueOf(this == SERVER ? POOL_SIZE : share(POOL_SIZE + RESERVE)));
         settings.put("reserve_pool_size", String.valueOf(this == SERVER ? RESERVE : 0));
-        settings.put("server_connect_timeout", this == SERVER ? "2" : "40");
+        // After a login has timed out, as on a frozen server, a pool without connections disconnects its clients.
+        settings.put("server_connect_timeout", this == SERVER ? "30" : "40");
         // A login takes about seven round trips. But in session pooling an idle connection occupies a backend.
         if (this == OTHER_SITE && !hasSessionPooling(pooler)) {
             settings.put("server_idle_timeout", "0");

@@ -304,8 +304,8 @@ final class Pgbouncer {
         settings.put("server_login_retry", "0.1");
         settings.put("server_fast_close", "1");
         settings.put("tcp_keepidle", "5");
-        settings.put("tcp_keepintvl", "2");
-        settings.put("tcp_keepcnt", "3");
+        settings.put("tcp_keepintvl", "5");
+        settings.put("tcp_keepcnt", "8");
         // Linux applies this timeout also to a live client that reads slowly.
         settings.put("tcp_user_timeout", "0");
         settings.put("log_connections", "0");

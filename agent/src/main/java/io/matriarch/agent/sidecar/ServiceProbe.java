@@ -70,7 +70,7 @@ final class ServiceProbe {
             while (true) {
                 waiting.pause()
                         .pause(
-                                problem.isPresent()
+                                problem.isPresent() || lostClients.isUrgent()
                                         ? WHILE_REPORTED
                                         : LoginProbe.interval(
                                                 situation.get().config().settings()));

@@ -40,6 +40,7 @@ public final class SidecarKeeper implements AutoCloseable {
     private final Troubles troubles;
     private final RecentSockets sockets;
     private final FormerPrimaryProbe formerPrimary;
+    private final Routing routing;
     private Optional<PoolerVersion> pooler = Optional.empty();
     private Optional<HaproxyVersion> haproxy = Optional.empty();
     private volatile List<String> collectors = List.of();
@@ -59,6 +60,7 @@ public final class SidecarKeeper implements AutoCloseable {
         this.troubles = troubles;
         this.sockets = new RecentSockets(waiting.ticker());
         this.formerPrimary = new FormerPrimaryProbe(waiting.ticker());
+        this.routing = new Routing(directory.resolve("haproxy"), waiting.ticker(), formerPrimary);
     }
 
     /** Runs three programs, for which a new agent has no time before it has resumed the lease. */
@@ -98,6 +100,7 @@ public final class SidecarKeeper implements AutoCloseable {
             Pgbouncer.ofRemotePrimary(next).ifPresent(formerPrimary::start);
         }
         situation = Optional.of(next);
+        routing.consider(next);
         var transactions = next.config().settings().around().pooler().filter(spec -> spec.mode() != PoolMode.SESSION);
         troubles.tell("PgBouncer's version", transactions.flatMap(_ -> pooler).flatMap(PoolerVersion::advice));
         direct(next);
@@ -248,6 +251,7 @@ public final class SidecarKeeper implements AutoCloseable {
                     name,
                     new SidecarProcess(name, directory, account, waiting, formerPrimary),
                     new SidecarPorts(name, directory, sockets),
+                    routing,
                     waiting.ticker(),
                     troubles);
             threads.add(Thread.ofVirtual().name(name).start(worker));

@@ -212,14 +212,8 @@ final class SidecarProcess {
         try {
             switch (sidecar.reload()) {
                 case Reload.Restart _, Reload.Signal _ -> {}
-                case Reload.Dialogue dialogue -> {
+                case Reload.Dialogue dialogue ->
                     ask(home.resolve(dialogue.socket()), String.join("; ", sidecar.orders()));
-                    var master = home.resolve(dialogue.master());
-                    // One that a former agent has started may have none.
-                    if (Files.exists(master)) {
-                        new FormerWorkers(master).obey(sidecar.orders());
-                    }
-                }
                 case Reload.Console pooler -> console(pooler).tell(sidecar.orders());
             }
         } catch (SocketTimeoutException silence) {
@@ -244,13 +238,6 @@ final class SidecarProcess {
             return true;
         } catch (IOException reportedByTheProbe) {
             return false;
-        }
-    }
-
-    /** See {@link FormerWorkers#disconnectFromLostHosts}. */
-    void disconnectFromLostHosts(Sidecar sidecar) throws IOException {
-        if (sidecar.reload() instanceof Reload.Dialogue dialogue) {
-            new FormerWorkers(home.resolve(dialogue.master())).disconnectFromLostHosts(home.resolve(dialogue.socket()));
         }
     }
 

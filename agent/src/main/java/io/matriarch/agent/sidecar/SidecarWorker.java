@@ -28,6 +28,7 @@ final class SidecarWorker implements Runnable {
     private final String name;
     private final SidecarProcess process;
     private final SidecarPorts ports;
+    private final Routing routing;
     private final Ticker ticker;
     private final Troubles troubles;
     private final LinkedBlockingQueue<Optional<Sidecar>> wishes = new LinkedBlockingQueue<>();
@@ -39,13 +40,19 @@ final class SidecarWorker implements Runnable {
     private long portsCheckedNanos;
     private long probedNanos;
     private boolean exitIsWatched;
-    private boolean mayHaveFormerWorkers;
     private boolean announcedNoFormerWorkers;
 
-    SidecarWorker(String name, SidecarProcess process, SidecarPorts ports, Ticker ticker, Troubles troubles) {
+    SidecarWorker(
+            String name,
+            SidecarProcess process,
+            SidecarPorts ports,
+            Routing routing,
+            Ticker ticker,
+            Troubles troubles) {
         this.name = name;
         this.process = process;
         this.ports = ports;
+        this.routing = routing;
         this.portsCheckedNanos = ticker.nanos();
         this.probedNanos = Upkeep.probeTime(ticker.nanos());
         this.ticker = ticker;
@@ -79,6 +86,7 @@ final class SidecarWorker implements Runnable {
             wanted.filter(sidecar -> found.filter(sidecar.fingerprint()::equals).isPresent())
                     .ifPresent(sidecar -> upkeep = upkeep.running(sidecar.untold(), ticker.nanos()));
             while (true) {
+                route();
                 if (!suspended) {
                     step();
                 }
@@ -98,8 +106,11 @@ final class SidecarWorker implements Runnable {
         if (isToBeTold()) {
             return LISTENS.toNanos();
         }
+        if (routes() && upkeep.isSettled(wanted) && routing.wantsFastRounds()) {
+            return Routing.FAST_ROUND.toNanos();
+        }
         var now = ticker.nanos();
-        var needsPolling = wanted.isPresent() && (!exitIsWatched || mayHaveFormerWorkers);
+        var needsPolling = wanted.isPresent() && !exitIsWatched;
         return needsPolling || !upkeep.isSettled(wanted)
                 ? Upkeep.RETRY.toNanos()
                 : Upkeep.probeTime(now) + Upkeep.BETWEEN_PROBES.toNanos() - now;
@@ -149,11 +160,15 @@ final class SidecarWorker implements Runnable {
         try {
             carryOut(move);
         } catch (SocketTimeoutException silence) {
-            upkeep = upkeep.silent(wanted.orElseThrow());
+            upkeep = upkeep.silent(wanted.orElseThrow(), ticker.nanos());
         } catch (IOException failure) {
             upkeep = upkeep.failed("%s: %s".formatted(name, failure.getMessage()), ticker.nanos());
         }
-        mayHaveFormerWorkers =
+        if (move != Move.NOTHING) {
+            // A new worker of HAProxy has no fallback yet.
+            route();
+        }
+        var mayHaveFormerWorkers =
                 upkeep.taken().filter(process::mayHaveFormerWorkers).isPresent();
         announcedNoFormerWorkers &= move == Move.NOTHING && !mayHaveFormerWorkers;
         if (move == Move.NOTHING && alive) {
@@ -166,9 +181,6 @@ final class SidecarWorker implements Runnable {
                 probe();
                 upkeep.taken().filter(_ -> upkeep.silences() == 0).ifPresent(this::closeUnreachableServers);
             }
-            upkeep.taken()
-                    .filter(_ -> mayHaveFormerWorkers && upkeep.silences() == 0)
-                    .ifPresent(this::disconnectFromLostHosts);
         }
     }
 
@@ -184,11 +196,19 @@ final class SidecarWorker implements Runnable {
         }
     }
 
-    private void disconnectFromLostHosts(Sidecar running) {
+    private boolean routes() {
+        return upkeep.silences() == 0
+                && wanted.filter(sidecar -> sidecar.reload() instanceof Sidecar.Reload.Dialogue)
+                        .isPresent();
+    }
+
+    private void route() {
         try {
-            process.disconnectFromLostHosts(running);
-        } catch (IOException failure) {
-            LOG.debug("cannot check {} for sessions to lost hosts: {}", name, failure.getMessage());
+            if (routes()) {
+                routing.round();
+            }
+        } catch (IOException reportedByTheProbe) {
+            LOG.debug("cannot check the sessions of {}: {}", name, reportedByTheProbe.getMessage());
         }
     }
 
@@ -258,7 +278,7 @@ final class SidecarWorker implements Runnable {
         upkeep = switch (running.flatMap(Sidecar::probe).map(process::probe).orElse(ProbeResult.ANSWERED)) {
             case ANSWERED -> upkeep.well(wanted, ticker.nanos());
             case NOT_LISTENING -> upkeep.notListening(running.orElseThrow(), ticker.nanos());
-            case SILENT -> upkeep.silent(running.orElseThrow());
+            case SILENT -> upkeep.silent(running.orElseThrow(), ticker.nanos());
         };
     }
 }

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes a PgBouncer's connections to a former primary whose host is unreachable.
+ * Closes a PgBouncer's connections to a former primary whose host is unreachable, or whose agent is silent.
  *
  * <p>After {@code RELOAD}, PgBouncer lets running transactions finish on the old server. A lost host sends no reset, so they would wait for
  * TCP to give up, and occupy the pool meanwhile. A former primary that is reachable, as after a switchover, is left alone.
@@ -64,7 +64,7 @@ final class StaleServerConnections {
      * @throws IOException if settings may have been left changed; the next {@code RELOAD} resets them
      */
     static void close(PoolerConsole console, Waiting waiting, FormerPrimaryProbe probe) throws IOException {
-        new StaleServerConnections(console, waiting, probe::isReachable, true).closeAll();
+        new StaleServerConnections(console, waiting, probe::canFinishTransactions, true).closeAll();
     }
 
     /** The same at any time, as in a partition that leads to no failover. */

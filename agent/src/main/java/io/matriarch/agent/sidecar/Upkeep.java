@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param failures ends, refusals and silences since it was last well for a while
  * @param notBeforeNanos when the next try may be made
  * @param sinceNanos when the process was started
- * @param silences how many questions in a row were not answered
+ * @param silences how many questions in a row were not answered; the last one that counts comes after {@link #LONGEST_SILENCE}
+ * @param silentSinceNanos when the first of them timed out
  * @param trouble what is wrong, for people
  */
 record Upkeep(
@@ -21,6 +22,7 @@ record Upkeep(
         long notBeforeNanos,
         long sinceNanos,
         int silences,
+        long silentSinceNanos,
         Optional<String> trouble) {
 
     /** Between two steps while something is wrong or pending. */
@@ -36,6 +38,9 @@ record Upkeep(
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final int MOST_SILENCES = 3;
 
+    /** A restart ends every connection, and a process that is only slow recovers without one. */
+    static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
+
     /** What to do about a sidecar. */
     enum Move {
         NOTHING,
@@ -49,7 +54,7 @@ record Upkeep(
     }
 
     static Upkeep begun(long nowNanos) {
-        return new Upkeep(Optional.empty(), Optional.empty(), 0, nowNanos, nowNanos, 0, Optional.empty());
+        return new Upkeep(Optional.empty(), Optional.empty(), 0, nowNanos, nowNanos, 0, nowNanos, Optional.empty());
     }
 
     /** The next thing to do, given what is wanted and whether its process lives. */
@@ -93,7 +98,15 @@ record Upkeep(
 
     /** It runs with this configuration: started just now, or found so. */
     Upkeep running(Sidecar sidecar, long nowNanos) {
-        return new Upkeep(Optional.of(sidecar), Optional.empty(), failures, notBeforeNanos, nowNanos, 0, trouble);
+        return new Upkeep(
+                Optional.of(sidecar),
+                Optional.empty(),
+                failures,
+                notBeforeNanos,
+                nowNanos,
+                0,
+                silentSinceNanos,
+                trouble);
     }
 
     /** It has taken over another configuration, or other orders. */
@@ -105,6 +118,7 @@ record Upkeep(
                 notBeforeNanos,
                 sinceNanos,
                 silences,
+                silentSinceNanos,
                 Optional.empty());
     }
 
@@ -126,20 +140,29 @@ record Upkeep(
                 nowNanos + pauseNanos(),
                 sinceNanos,
                 silences,
+                silentSinceNanos,
                 Optional.of(what));
     }
 
     /** It could not be started, or has ended by itself. */
     Upkeep failed(String why, long nowNanos) {
         return new Upkeep(
-                Optional.empty(), refused, failures + 1, nowNanos + pauseNanos(), sinceNanos, 0, Optional.of(why));
+                Optional.empty(),
+                refused,
+                failures + 1,
+                nowNanos + pauseNanos(),
+                sinceNanos,
+                0,
+                silentSinceNanos,
+                Optional.of(why));
     }
 
     /** It was stopped, for it shall not run or run otherwise; or for its silence, which is a failure like an end. */
     Upkeep stopped(long nowNanos) {
         return silences >= MOST_SILENCES
                 ? failed(trouble.orElse("no response"), nowNanos)
-                : new Upkeep(Optional.empty(), refused, failures, notBeforeNanos, sinceNanos, 0, trouble);
+                : new Upkeep(
+                        Optional.empty(), refused, failures, notBeforeNanos, sinceNanos, 0, silentSinceNanos, trouble);
     }
 
     /** It has answered a question, or has nobody to ask; what it refused matters only while that is wanted. */
@@ -154,24 +177,28 @@ record Upkeep(
                 notBeforeNanos,
                 sinceNanos,
                 0,
+                silentSinceNanos,
                 refusal.isPresent() ? trouble : Optional.empty());
     }
 
     /** It has not answered. Once is no trouble yet: one that has just been started may not listen so soon. */
-    Upkeep silent(Sidecar sidecar) {
+    Upkeep silent(Sidecar sidecar, long nowNanos) {
+        var since = silences == 0 ? nowNanos : silentSinceNanos;
         return new Upkeep(
                 taken,
                 refused,
                 failures,
                 notBeforeNanos,
                 sinceNanos,
-                silences + 1,
+                Math.min(
+                        silences + 1, nowNanos - since < LONGEST_SILENCE.toNanos() ? MOST_SILENCES - 1 : MOST_SILENCES),
+                since,
                 silences == 0 ? trouble : Optional.of(sidecar + " does not respond"));
     }
 
     /** Its port is closed. A process that is slow to start would be no faster after a restart. */
     Upkeep notListening(Sidecar sidecar, long nowNanos) {
-        return nowNanos - sinceNanos < START_TIMEOUT.toNanos() ? this : silent(sidecar);
+        return nowNanos - sinceNanos < START_TIMEOUT.toNanos() ? this : silent(sidecar, nowNanos);
     }
 
     private long pauseNanos() {

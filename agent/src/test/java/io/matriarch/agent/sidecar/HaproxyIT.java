@@ -48,7 +48,7 @@ class HaproxyIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Test
-    void closesAClientThatIsStillBeingConnectedWhenItsServerIsMarkedDown(@TempDir Path directory) throws Exception {
+    void closesAClientThatIsStillBeingConnectedWhenItsSessionIsShutDown(@TempDir Path directory) throws Exception {
         var situation = situation(directory);
         var agent = HttpServer.create(
                 new InetSocketAddress(ADDRESS, situation.config().settings().restPort()), 0);
@@ -76,7 +76,8 @@ class HaproxyIT {
             client.setSoTimeout((int) TIMEOUT.toMillis());
             Eventually.within(TIMEOUT, () -> statistics().contains(",pg-lost-1,0,0,1,"));
 
-            agent.stop(0);
+            SidecarProcess.ask(
+                    directory.resolve("haproxy/admin.sock"), "shutdown sessions server pg-lost-default/pg-lost-1");
 
             assertThat(client.getInputStream().read()).isEqualTo(-1);
         } finally {

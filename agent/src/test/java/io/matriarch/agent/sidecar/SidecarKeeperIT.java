@@ -45,6 +45,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -92,6 +93,7 @@ class SidecarKeeperIT {
     /** The header of the last check of each path. */
     private final Map<String, String> oldWorkers = new ConcurrentHashMap<>();
 
+    private final AtomicLong skippedNanos = new AtomicLong();
     private final List<Member> members = new ArrayList<>();
     private final List<AutoCloseable> servers = new ArrayList<>();
     private final List<HttpServer> agents = new ArrayList<>();
@@ -161,7 +163,8 @@ class SidecarKeeperIT {
                     .filter(entry -> entry.startsWith(AgentReport.ADVICE))
                     .toList());
         });
-        return new SidecarKeeper(directory, ACCOUNT, new Waiting(Ticker.system(), Pause.real()), all);
+        return new SidecarKeeper(
+                directory, ACCOUNT, new Waiting(() -> Ticker.system().nanos() + skippedNanos.get(), Pause.real()), all);
     }
 
     private Situation situation(Optional<String> serverOptions) {
@@ -392,6 +395,7 @@ class SidecarKeeperIT {
                         .containsExactlyInAnyOrderElementsOf(ALL.stream()
                                 .map(name -> name + " does not respond")
                                 .toList()));
+        skippedNanos.addAndGet(Upkeep.LONGEST_SILENCE.toNanos());
         eventually(() -> {
             assertThat(troubles.get()).isEmpty();
             assertThat(ALL)
@@ -411,6 +415,7 @@ class SidecarKeeperIT {
         leader = "pg-side-2";
         keeper.consider(situation(Optional.empty()));
         asserting(NOTICED, () -> assertThat(reported).containsExactly("haproxy does not respond"));
+        skippedNanos.addAndGet(Upkeep.LONGEST_SILENCE.toNanos());
         eventually(() -> assertThat(reached()).isEqualTo("pg-side-2"));
         assertThat(processes()).isNotEmpty().doesNotContainAnyElementsOf(before);
         eventually(() -> assertThat(troubles.get()).isEmpty());
@@ -522,32 +527,6 @@ class SidecarKeeperIT {
         server.getOutputStream().write('x');
         client.setSoTimeout(2_000);
         return client.getInputStream().read() == 'x';
-    }
-
-    /** The process that has the client checks no server after a reload. */
-    @Test
-    void aClientFromBeforeAReloadDoesNotWaitForALostHost() throws Exception {
-        var server = new ServerSocket(SLOW_DESTINATION, 50, InetAddress.ofLiteral("127.7.5.12"));
-        servers.add(server);
-        server.setSoTimeout(1_000);
-        keeper.consider(situation(Optional.empty()));
-        within(HUNG, () -> isReached("127.7.5.11", SLOW_SERVICE, server));
-        try (var client = new Socket("127.7.5.11", SLOW_SERVICE);
-                var session = server.accept()) {
-            var note = directory.resolve("haproxy/process");
-            var before = Files.readString(note);
-            keeper.consider(situation(OTHER_DESTINATION, Optional.empty()));
-            eventually(() -> assertThat(note).content().isNotEqualTo(before));
-            assertThat(isSession(client, session)).isTrue();
-
-            var checked = agents.getLast().getAddress();
-            agents.getLast().stop(0);
-            try (var host = new LosableHost(checked, agents.getFirst().getAddress())) {
-                host.lose();
-                client.setSoTimeout((int) FOLLOWS.toMillis());
-                assertThat(client.getInputStream().read()).isEqualTo(-1);
-            }
-        }
     }
 
     /** Also when HAProxy has taken over another configuration since, and a process that has handed on has the client. */

@@ -43,7 +43,7 @@ class UpkeepTest {
     void aClosedPortCountsAsSilenceOnlyOnceTheProcessHasHadTimeToStart() {
         var started = Upkeep.begun(0).running(first, 0);
         assertThat(started.notListening(first, 29 * SECOND)).isEqualTo(started);
-        assertThat(started.notListening(first, 30 * SECOND)).isEqualTo(started.silent(first));
+        assertThat(started.notListening(first, 30 * SECOND)).isEqualTo(started.silent(first, 30 * SECOND));
     }
 
     @Test
@@ -95,10 +95,12 @@ class UpkeepTest {
     }
 
     @Test
-    void replacesAProgramThatAnswersNothingAnyMore() {
-        var silent = Upkeep.begun(0).running(first, 0).silent(first).silent(first);
-        assertThat(silent.next(Optional.of(first), true, SECOND)).isEqualTo(Move.NOTHING);
-        assertThat(silent.silent(first).next(Optional.of(first), true, SECOND)).isEqualTo(Move.STOP);
+    void replacesAProgramThatAnswersNothingForAMinute() {
+        var silent = Upkeep.begun(0).running(first, 0).silent(first, 0).silent(first, 0);
+        var slow = silent.silent(first, 30 * SECOND).silent(first, 59 * SECOND);
+        assertThat(slow.next(Optional.of(first), true, 60 * SECOND)).isEqualTo(Move.NOTHING);
+        assertThat(slow.silent(first, 60 * SECOND).next(Optional.of(first), true, 60 * SECOND))
+                .isEqualTo(Move.STOP);
     }
 
     @Test
@@ -112,14 +114,14 @@ class UpkeepTest {
     }
 
     private Upkeep silent(Upkeep upkeep) {
-        return upkeep.running(first, 0).silent(first).silent(first).silent(first);
+        return upkeep.running(first, 0).silent(first, 0).silent(first, 0).silent(first, 60 * SECOND);
     }
 
     @Test
     void saysThatAProgramIsSilentWhenItIsSoTwice() {
-        var silent = Upkeep.begun(0).running(first, 0).silent(first);
+        var silent = Upkeep.begun(0).running(first, 0).silent(first, 0);
         assertThat(silent.trouble()).isEmpty();
-        assertThat(silent.silent(first).trouble()).contains(first + " does not respond");
+        assertThat(silent.silent(first, 0).trouble()).contains(first + " does not respond");
     }
 
     @Test
@@ -128,7 +130,7 @@ class UpkeepTest {
         assertThat(running.isSettled(Optional.of(first))).isTrue();
         assertThat(running.isSettled(Optional.of(second))).isFalse();
         assertThat(running.isSettled(Optional.empty())).isFalse();
-        assertThat(running.silent(first).isSettled(Optional.of(first))).isFalse();
+        assertThat(running.silent(first, 0).isSettled(Optional.of(first))).isFalse();
         assertThat(running.failed("exited", 0).running(first, 0).isSettled(Optional.of(first)))
                 .isFalse();
     }
@@ -145,6 +147,6 @@ class UpkeepTest {
         var running = Upkeep.begun(0).running(first, 0);
         assertThat(running.isProbeDue(2 * SECOND)).isFalse();
         assertThat(running.isProbeDue(3 * SECOND)).isTrue();
-        assertThat(running.silent(first).isProbeDue(0)).isTrue();
+        assertThat(running.silent(first, 0).isProbeDue(0)).isTrue();
     }
 }

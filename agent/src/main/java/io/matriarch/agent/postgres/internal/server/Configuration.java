@@ -337,9 +337,10 @@ public record Configuration(
             values.put("ssl_key_file", pair.key().toString());
         });
         values.putAll(tls().defaults());
+        // The probes span 35 s, and a lost client's session ends after 45 s.
         values.put("tcp_keepalives_idle", "5");
-        values.put("tcp_keepalives_interval", "2");
-        values.put("tcp_keepalives_count", "3");
+        values.put("tcp_keepalives_interval", "5");
+        values.put("tcp_keepalives_count", "8");
         values.put("log_line_prefix", "%m [%p] %q%u@%d ");
         values.put("log_destination", "stderr");
         values.put("logging_collector", "off");

@@ -1,0 +1,143 @@
+package io.matriarch.agent.sidecar;
+
+import io.matriarch.failover.Timings;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.ServiceSpec;
+import io.matriarch.service.ServiceMembers;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides which of HAProxy's sessions end, and where new ones go while no member passes its check. A failed check alone ends none, because it
+ * asks the agent and not the server. Pure.
+ *
+ * @param expired the ids of the servers that have been {@link Server#isSuspect suspect} for the {@link #grace} period
+ * @param replaced the members that were replaced as primary within the grace period
+ */
+record RoutingRules(Situation situation, List<Server> servers, Set<String> expired, Set<InstanceId> replaced) {
+
+    private static final int STATUS_COLUMN = 17;
+    private static final int CHECK_COLUMN = 36;
+
+    /**
+     * A row of {@code show stat}.
+     *
+     * @param id backend/server
+     * @param check the result of the last check, such as L4TOUT, L7OK, L7OKC for a 404 or L7STS for a 503
+     */
+    record Server(
+            String id, ServiceSpec service, InstanceId member, InetSocketAddress address, String status, String check) {
+
+        boolean passes() {
+            return status.startsWith("UP") && check.equals("L7OK");
+        }
+
+        boolean fails() {
+            return status.startsWith("DOWN") && check.matches("L[467](TOUT|CON|RSP|STS)");
+        }
+
+        boolean hasSilentAgent() {
+            return fails() && !check.equals("L7STS");
+        }
+
+        /** A stopped agent looks the same, once its listen queue is full. */
+        boolean mayBeUnreachable() {
+            return check.startsWith("L4") && !check.equals("L4OK");
+        }
+
+        /** An agent also refuses the check while it starts, and while its server is frozen. */
+        boolean isSuspect() {
+            return mayBeUnreachable() || check.equals("L7STS") || check.equals("L7OKC");
+        }
+    }
+
+    /** As long as a decider waits for a silent agent: 20 s at the default {@code pg_rto}. */
+    static Duration grace(Situation situation) {
+        var settings = situation.config().settings();
+        return settings.rto().minus(Timings.of(settings).promotion());
+    }
+
+    static List<Server> parse(Situation situation, String statistics) {
+        var rows = statistics
+                .lines()
+                .map(line -> line.split(",", CHECK_COLUMN + 2))
+                .filter(row -> row.length > CHECK_COLUMN)
+                .toList();
+        var servers = new ArrayList<Server>();
+        for (var service : Haproxy.services(situation)) {
+            var backend = Haproxy.name(situation, service);
+            for (var member : situation.config().members()) {
+                var name = member.instance().value();
+                rows.stream()
+                        .filter(row -> row[0].equals(backend) && row[1].equals(name))
+                        .forEach(row -> servers.add(new Server(
+                                backend + "/" + name,
+                                service,
+                                member.instance(),
+                                new InetSocketAddress(member.address().value(), Haproxy.port(situation, service)),
+                                row[STATUS_COLUMN],
+                                row[CHECK_COLUMN].replace("* ", ""))));
+            }
+        }
+        return servers;
+    }
+
+    /** Whether a change of primary ends its sessions, whatever the checks say. */
+    boolean hasWrongRole(Server server) {
+        var service = server.service();
+        return isPrimary(server)
+                ? ServiceMembers.isForReplicasAlone(service) && Haproxy.endsRefusedSessions(service)
+                : isForPrimary(service) && !followsPrimary(service);
+    }
+
+    boolean endsSessions(Server server) {
+        if (server.status().startsWith("MAINT")) {
+            return Haproxy.endsRefusedSessions(server.service());
+        }
+        return server.fails()
+                && (server.hasSilentAgent() || Haproxy.endsRefusedSessions(server.service()))
+                && (expired.contains(server.id()) || leadsToFormerPrimary(server));
+    }
+
+    private boolean leadsToFormerPrimary(Server server) {
+        var service = server.service();
+        if (!isPrimary(server) && followsPrimary(service)) {
+            // Without its agent, a pooler does not learn of the new primary.
+            return server.hasSilentAgent() && !replaced.isEmpty();
+        }
+        var hasSuccessor = isForPrimary(service)
+                && servers.stream().anyMatch(other -> other.service().equals(service) && other.passes());
+        return hasSuccessor || (server.hasSilentAgent() && !isPrimary(server) && replaced.contains(server.member()));
+    }
+
+    /** The last known primary, unless its role is in doubt. In a hands-off pause, which precedes every release, others may change it. */
+    Optional<InstanceId> fallback(ServiceSpec service) {
+        if (situation.betweenLeaders()
+                || situation.config().keepsHandsOff()
+                || situation.config().settings().inside().upstream().isPresent()) {
+            return Optional.empty();
+        }
+        return servers.stream()
+                .filter(server -> server.service().equals(service) && isPrimary(server))
+                .filter(server ->
+                        !expired.contains(server.id()) && !server.status().matches("(MAINT|DRAIN).*"))
+                .map(Server::member)
+                .findFirst();
+    }
+
+    private boolean isPrimary(Server server) {
+        return situation.leader().filter(server.member()::equals).isPresent();
+    }
+
+    private static boolean isForPrimary(ServiceSpec service) {
+        return ServiceMembers.ASKS_WHO_LEADS.contains(service.check());
+    }
+
+    private boolean followsPrimary(ServiceSpec service) {
+        return Haproxy.leaderPort(situation, service).isPresent();
+    }
+}
