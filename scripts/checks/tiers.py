@@ -27,6 +27,7 @@ FIRST_TIER_TESTS = {
     "SeveralOrchestratorsSystemIT": "sharding journal actor",
     "SiteSwitchSystemIT": "site",
     "TlsSystemIT": "tls secret pem",
+    "WithoutMatriarchSystemIT": f"sidecar rest {FAILOVER}",
     "WithoutOrchestratorSystemIT": f"decider {FAILOVER}",
 }
 

@@ -22,6 +22,9 @@ record DriverClient(AdoptionLab lab, String name, Runnable stop) {
 
     static final List<String> DRIVERS = List.of("pgJDBC", "psycopg", "libpq", "node-postgres");
 
+    /** libpq with a new connection for each transaction. */
+    static final String RECONNECTING = "reconnecting";
+
     private static final String PSYCOPG = "/var/cache/matriarch-psycopg";
 
     /** Every tenth transaction lasts 1.5 s. */
@@ -43,6 +46,8 @@ record DriverClient(AdoptionLab lab, String name, Runnable stop) {
                 try:
                     if driver == "psycopg":
                         with_psycopg(connection := connection or psycopg.connect(conninfo))
+                    elif driver == "reconnecting":
+                        with_libpq(psycopg.pq.PGconn.connect(conninfo.encode()))
                     else:
                         with_libpq(connection := connection or psycopg.pq.PGconn.connect(conninfo.encode()))
                 except psycopg.Error as error:
@@ -92,7 +97,7 @@ record DriverClient(AdoptionLab lab, String name, Runnable stop) {
 
     static DriverClient start(AdoptionLab lab, String driver, List<String> hosts, int port) {
         var name = "%s-%d-%s".formatted(driver, port, hosts.getFirst());
-        var sql = (port == 5433 ? "insert into writes " : "") + "select $1::text from " + SLEEP;
+        var sql = (port != 5434 ? "insert into writes " : "") + "select $1::text from " + SLEEP;
         if (driver.equals("pgJDBC")) {
             var url = "jdbc:postgresql://%s/postgres?%s"
                     .formatted(
@@ -121,7 +126,13 @@ record DriverClient(AdoptionLab lab, String name, Runnable stop) {
                     name);
         } else {
             command = List.of(
-                    PSYCOPG + "/bin/python", "-c", PYTHON, driver, conninfo(hosts, port, settings(driver)), sql, name);
+                    PSYCOPG + "/bin/python",
+                    "-c",
+                    PYTHON,
+                    driver,
+                    conninfo(hosts, port, settings(driver.equals(RECONNECTING) ? "libpq" : driver)),
+                    sql,
+                    name);
         }
         var process = lab.start(name, command);
         return new DriverClient(lab, name, () -> process.end(Duration.ZERO));

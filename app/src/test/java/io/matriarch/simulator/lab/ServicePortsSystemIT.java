@@ -28,7 +28,7 @@ final class ServicePortsSystemIT {
     private static final List<Integer> DIRECT = List.of(5432, 5436, 5438);
 
     /** Longer than the keepalives take to give up. */
-    private static final Duration STALL = Duration.ofSeconds(15);
+    private static final Duration STALL = Duration.ofSeconds(55);
 
     private static final int THOUSANDS = 3_300;
     private static final String VARS = """
@@ -76,7 +76,7 @@ final class ServicePortsSystemIT {
                 new Behavior("slow writer of COPY", WRITABLE, this::writeSlowly, "2"),
                 new Behavior("idle session", ALL, port -> idle(port, true), "1"),
                 new Behavior("idle transaction", ALL, port -> idle(port, false), "1"),
-                new Behavior("long query", ALL, port -> value(port, "", "select 1 from pg_sleep(15)"), "1"),
+                new Behavior("long query", ALL, port -> value(port, "", "select 1 from pg_sleep(55)"), "1"),
                 new Behavior("lost client host", ALL, this::loseClient, "released"));
         compare(
                 new Behavior(
