@@ -219,7 +219,8 @@ final class Haproxy {
                 // Whom the first one does not let in the next one does, long before a check has said so.
                 "option redispatch 1",
                 "retries 3",
-                "timeout connect 5s",
+                // Nothing ends a session that is still being connected to a lost primary before this does.
+                "timeout connect %dms".formatted(checkInterval().toMillis()),
                 // PostgreSQL has no such limit, and HAProxy takes no longer one.
                 "timeout client 24d",
                 "timeout server 24d",
@@ -426,11 +427,15 @@ final class Haproxy {
                 .orElseGet(this::serverOptions);
     }
 
-    private String serverOptions() {
+    private Duration checkInterval() {
         var wanted = situation.config().settings().rto().dividedBy(CHECKS_WITHIN_RTO);
-        var interval = wanted.compareTo(SHORTEST_INTERVAL) < 0
+        return wanted.compareTo(SHORTEST_INTERVAL) < 0
                 ? SHORTEST_INTERVAL
                 : wanted.compareTo(LONGEST_INTERVAL) > 0 ? LONGEST_INTERVAL : wanted;
+    }
+
+    private String serverOptions() {
+        var interval = checkInterval();
         return "inter %dms fastinter %dms downinter %dms rise 2 fall 2"
                 .formatted(interval.toMillis(), interval.toMillis() / 4, interval.toMillis() / 2);
     }
