@@ -86,7 +86,13 @@ public record Observations(
 
     /** Since when any agent has been there without a break, as far as it is now. */
     public Optional<Instant> attachedSince() {
-        return nodes.values().stream()
+        return attachedSince(nodes.keySet());
+    }
+
+    /** The same among {@code members}. A decision's record has no other agents, such as that of a removed member. */
+    Optional<Instant> attachedSince(Collection<InstanceId> members) {
+        return members.stream()
+                .map(this::node)
                 .map(NodeView::contact)
                 .filter(Contact.Attached.class::isInstance)
                 .map(Contact::since)

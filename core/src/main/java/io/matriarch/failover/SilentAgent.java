@@ -52,7 +52,9 @@ record SilentAgent(ClusterState state, Leadership leader, Observations seen, Tim
 
     /** When all agents return, the primary's need not be the first. */
     boolean hasHeardOthersFor(Duration time) {
-        return seen.attachedSince().filter(since -> hasLasted(since, time)).isPresent();
+        return seen.attachedSince(state.instances().keySet())
+                .filter(since -> hasLasted(since, time))
+                .isPresent();
     }
 
     /** The last renewal was one TTL before the key expired. */

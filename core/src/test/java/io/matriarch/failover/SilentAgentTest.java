@@ -87,4 +87,13 @@ class SilentAgentTest {
         assertThat(streaming(scene, 14)).isEqualTo("standby-still-receives");
         assertThat(streaming(scene, 1)).isEqualTo("Revoke");
     }
+
+    @Test
+    void theAgentOfARemovedMemberDoesNotCount() {
+        var scene = expired(
+                aQuorumCluster().attached(4).agentVanishes(1).agentVanishes(2).agentVanishes(3));
+        scene.after(ofSeconds(100)).attached(2).attached(3);
+
+        assertThat(streaming(scene, 1)).isEqualTo("standby-still-receives");
+    }
 }
