@@ -187,12 +187,7 @@ public final class SiteProbe implements AutoCloseable {
 
         /** Returns the pause before the next question. */
         private Duration ask(Sql sql) {
-            Sql.Answer<SiteQuery> answer;
-            try {
-                answer = sql.ask(TIMEOUT, SiteQuery::on);
-            } catch (RuntimeException unexpected) {
-                answer = new Sql.Answer.Unreachable<>(unexpected.toString());
-            }
+            var answer = sql.ask(TIMEOUT, SiteQuery::on);
             var found = answer.toOptional();
             last = found;
             if (!thread.isInterrupted()) {
