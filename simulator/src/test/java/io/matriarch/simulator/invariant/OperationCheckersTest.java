@@ -15,6 +15,8 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.internal.site.SiteRole;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.internal.lease.OnePrimaryAtATime;
 import io.matriarch.simulator.invariant.internal.scene.Revocations;
@@ -82,6 +84,37 @@ class OperationCheckersTest {
         leads(TWO);
         assertThat(violations).isEmpty();
         assertThat(commits.losses()).hasSize(1);
+        leads(ONE);
+        assertThat(violations).hasSize(1);
+    }
+
+    @Test
+    void aRestoreCoversTheRestoredPrimaryAndNoOther() {
+        var now = Instant.EPOCH;
+        var restored = new Restoration(new RecoveryTarget.EndOfWal(), Optional.empty(), Optional.empty(), false);
+        var restore = new FailoverStarted(
+                new OperationId("op"),
+                new Epoch(2),
+                Optional.of(ONE),
+                TWO,
+                "restore",
+                now,
+                now,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(restored),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                now);
+        commits.on(1, writable(ONE));
+        commits.on(1, new Happening.EventPersisted("cluster|pg-sim", 1, "writer", restore));
+        commits.on(1, new Happening.WriteAcknowledged(1, ONE, FIRST, new Lsn(100), 0));
+        losesAll(true);
+
         leads(ONE);
         assertThat(violations).hasSize(1);
     }

@@ -51,6 +51,9 @@ public final class NoLossWithoutConsent implements Checker {
     private long givenUpFromNanos = Scene.NEVER;
     private boolean failedOver;
 
+    /** Until the restored server is writable, its predecessor can still acknowledge its first write. */
+    private boolean restoring;
+
     public NoLossWithoutConsent(Scene scene, Disks disks, Rpo rpo, Verdicts verdicts) {
         this.scene = scene;
         this.disks = disks;
@@ -74,6 +77,10 @@ public final class NoLossWithoutConsent implements Checker {
             }
             case Happening.BecameWritable became -> {
                 unchecked.add(became.instance());
+                if (restoring) {
+                    givenUpFromNanos = 0;
+                    restoring = false;
+                }
                 failedOver |= !scene.isUnderAgent(became.instance());
             }
             case Happening.EventPersisted persisted -> onEvent(atNanos, persisted.event());
@@ -119,8 +126,8 @@ public final class NoLossWithoutConsent implements Checker {
 
     private void onEvent(long atNanos, ClusterEvent event) {
         switch (event) {
-            case FailoverStarted started
-            when started.restored().isPresent() || isForced(started) -> givenUpFromNanos = 0;
+            case FailoverStarted started when started.restored().isPresent() -> restoring = true;
+            case FailoverStarted started when isForced(started) -> givenUpFromNanos = 0;
             // A release leaves out its primary.
             case HandoverProgressed next
             when next.instance().filter(this::leads).isPresent() -> givenUpFromNanos = 0;
