@@ -26,6 +26,9 @@ public final class WalIsKept implements Checker {
     private @Nullable InstanceId primary;
     private long judgedNanos;
 
+    /** It had its slots when it was frozen, and a thaw changes none. */
+    private @Nullable InstanceId frozen;
+
     public WalIsKept(Scene scene, Verdicts verdicts) {
         this.scene = scene;
         this.verdicts = verdicts;
@@ -37,8 +40,15 @@ public final class WalIsKept implements Checker {
             judge(atNanos, primary);
         }
         if (happening instanceof BecameWritable became) {
-            primary = became.instance();
+            primary = became.instance().equals(frozen) ? null : became.instance();
+            frozen = null;
             judgedNanos = atNanos + SOON_NANOS;
+        } else if (happening instanceof Happening.ServerEnded(var instance, var _) && instance.equals(frozen)) {
+            frozen = null;
+        } else if (happening instanceof CeasedToBeWritable(var instance, var why)
+                && primary == null
+                && why.equals(CeasedToBeWritable.FROZEN)) {
+            frozen = instance;
         } else if (happening instanceof CeasedToBeWritable(var instance, var _) && instance.equals(primary)) {
             primary = null;
         } else if (happening instanceof WalKept(var instance, var slots)

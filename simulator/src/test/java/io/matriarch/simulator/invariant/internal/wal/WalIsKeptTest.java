@@ -69,4 +69,19 @@ class WalIsKeptTest {
     void saysNothingOfOneThatAcceptsWritesNoMore() {
         promoted(B).at(12).ceases(B).at(16).streams(A, B).keeps(RULE);
     }
+
+    @Test
+    void asksAgainAfterARestartButNotAfterAThaw() {
+        var frozen = new Happening.CeasedToBeWritable(B, Happening.CeasedToBeWritable.FROZEN);
+        var writable = new Happening.BecameWritable(B, new Timeline(2), new Timeline(1), new Lsn(100));
+        var story = promoted(B).happens(keepsFor("pg_test_1", "pg_test_3"));
+
+        story.happens(frozen).happens(writable).at(16).streams(A, B).keeps(RULE);
+        story.happens(frozen)
+                .happens(new Happening.ServerEnded(B, "killed"))
+                .happens(writable)
+                .at(22)
+                .streams(C, B)
+                .violates(RULE, "for every other member");
+    }
 }
