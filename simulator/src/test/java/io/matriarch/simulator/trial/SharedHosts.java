@@ -89,10 +89,6 @@ final class SharedHosts {
         var world = new World(runtime, settings, new FaultPlan(3, List.of()), random.nextLong(), history, site);
         var told = new EnumMap<Invariant, Integer>(Invariant.class);
         var all = Checkers.whereAgentsDecide(settings.bounds(), new WorldDisks(world::node), found -> {
-            // Drains and reboots are no faults of a plan, so that checker would blame their stops on etcd.
-            if (found.invariant() == Invariant.POSTMASTERS_OUTLIVE_OUR_FAULTS) {
-                return;
-            }
             if (told.merge(found.invariant(), 1, Integer::sum) == LAST_TOLD
                     || world.state().instances().values().stream()
                             .noneMatch(member -> isIntended(member, found.what()))) {

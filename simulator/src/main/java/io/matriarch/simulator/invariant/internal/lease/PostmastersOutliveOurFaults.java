@@ -1,6 +1,7 @@
 package io.matriarch.simulator.invariant.internal.lease;
 
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultArea;
 import io.matriarch.simulator.fault.Target;
@@ -23,13 +24,23 @@ public record PostmastersOutliveOurFaults(Scene scene, Verdicts verdicts, Durati
 
     @Override
     public void on(long atNanos, Happening happening) {
-        if (happening instanceof Happening.ServerEnded(var instance, var why) && isPromised(atNanos)) {
+        if (happening instanceof Happening.ServerEnded(var instance, var why)
+                && !isDrained(instance)
+                && isPromised(atNanos)) {
             verdicts.violated(
                     Invariant.POSTMASTERS_OUTLIVE_OUR_FAULTS,
                     atNanos,
                     "PostgreSQL of %s has ended (%s), although only Matriarch or etcd had failed"
                             .formatted(instance, why));
         }
+    }
+
+    /** A drain is no fault of a plan, and stops its member on purpose. */
+    private boolean isDrained(InstanceId instance) {
+        return scene.journal()
+                .map(state -> state.instances().get(instance))
+                .filter(member -> member.hostOrNone().phase().isOutOfService())
+                .isPresent();
     }
 
     private boolean isPromised(long atNanos) {
