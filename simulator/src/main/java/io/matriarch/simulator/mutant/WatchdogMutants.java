@@ -12,6 +12,7 @@ import static io.matriarch.simulator.mutant.Mutation.skipCall;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
+import io.matriarch.simulator.fault.internal.OperatorCommand;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -28,7 +29,9 @@ final class WatchdogMutants {
     private WatchdogMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(ofFreezing(), ofWaivers()).flatMap(List::stream).toList();
+        return Stream.of(ofFreezing(), ofThawing(), ofWaivers())
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static List<Mutant> ofFreezing() {
@@ -82,6 +85,27 @@ final class WatchdogMutants {
                                 "agent.AgentState#initial",
                                 2,
                                 "simulator.mutant.LeaseHooks#resting")));
+    }
+
+    private static List<Mutant> ofThawing() {
+        return List.of(
+                mutant(
+                        "thawed-without-the-other-site",
+                        "a primary is thawed before the other site has been asked",
+                        new Exposure.OfSize(3, strike(1, 1, 0, new Fault.Command(OperatorCommand.SITE_DISASTER))),
+                        Invariant.ONE_WRITABLE_SITE,
+                        alwaysReturn("agent.SiteLink#allowsThaw", TRUE)),
+                mutant(
+                        "thawed-by-an-emptied-etcd",
+                        "an etcd that has lost its keys takes a frozen primary for one that still runs",
+                        strike(1, 1, 43, new Fault.CutFromOrchestrators(Target.LEADER))
+                                .and(2, 2, 20, new Fault.NodeCutOff(Target.LEADER))
+                                .and(19, 19, 20, new Fault.CutFromEtcd(Target.LEADER))
+                                .and(20, 20, 0, new Fault.KeysDeleted()),
+                        UNFENCED,
+                        alwaysReturn(DEADLINE + "isUnproven", FALSE),
+                        callYields(
+                                "agent.LeaseKeeping#leastRecorded", "protocol.agent.PostgresReport#isWritable", TRUE)));
     }
 
     private static List<Mutant> ofWaivers() {

@@ -134,14 +134,23 @@ final class SiteFaults {
         inject(site, fault, Duration.ofSeconds(fault.kind().lasts() ? 20 : 0));
     }
 
-    /** The site loses its power, or only its link to the other. The result brings it back, perhaps without its leader. */
+    /** The site loses its power, its link to the other, or that link and its agents. The result brings it back, perhaps without its leader. */
     Runnable lose(World site) {
-        if (random.nextInt(3) == 0) {
+        var kind = random.nextInt(6);
+        if (kind == 0) {
             return sites.partition();
         }
         var injection = injections.get(sites.both.indexOf(site));
         Function<Fault, Runnable> begin = fault ->
                 injection.happen(new PlannedFault(Duration.ZERO, PlannedFault.LATEST, fault), hosts(site, fault));
+        if (kind == 3) {
+            var link = sites.partition();
+            var agents = begin.apply(new Fault.AgentBroken(Target.ALL));
+            return () -> {
+                link.run();
+                after(Duration.ofMillis(200), agents);
+            };
+        }
         var orchestrators = begin.apply(new Fault.OrchestratorsDown());
         var etcd = begin.apply(new Fault.EtcdQuorumLost());
         var hosts = begin.apply(new Fault.PowerLost(Target.ALL));

@@ -89,7 +89,8 @@ final class SiteInvariants {
                 }
             }
             case Happening.AgentStarted(var instance)
-            when !site.node(instance).postgres().isRunning() -> agentStarts.put(instance, at);
+            when !site.node(instance).postgres().isRunning()
+                    || site.node(instance).postgres().isFrozen() -> agentStarts.put(instance, at);
             case Happening.OrchestratorEnded _ ->
                 site.orchestrators.failures().forEach(why -> violated(Invariant.NOTHING_BREAKS, why));
             default -> {}
