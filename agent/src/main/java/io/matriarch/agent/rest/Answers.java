@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport.Replay;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.service.ServiceMembers;
@@ -57,7 +58,9 @@ final class Answers {
         var standbyLeader = seen.isStandbyLeaderAt(now);
         return switch (path) {
             case ServiceMembers.ASKS_WHO_POOLS_FOR_THE_LEADER ->
-                code(seen.poolsForLeaderAt(now) ? Answer.OK : Answer.NOT_FOUND);
+                Answer.text(
+                        seen.poolsForLeaderAt(now) ? Answer.OK : Answer.NOT_FOUND,
+                        withBody ? primaryOfStandby(seen) : "");
             case "/failsafe" -> Answer.json(Answer.OK, failsafe(seen));
             case "/patroni" -> Answer.json(Answer.OK, whole(seen, inquiry));
             case "/liveness" -> code(isAlive(seen, now));
@@ -109,6 +112,14 @@ final class Answers {
                 .forEach(member -> node.put(
                         PatroniWords.name(member.instance(), config), PatroniWords.apiUrl(member.address(), config)));
         return node;
+    }
+
+    /** Tells other agents that this member has followed a change of primary. Empty while its own server may still be a primary. */
+    private static String primaryOfStandby(Snapshot seen) {
+        return seen.leader()
+                .filter(_ -> !seen.server().mayBeWritable())
+                .map(InstanceId::value)
+                .orElse("");
     }
 
     private static Answer pooled(Answer ofServer, Snapshot seen) {

@@ -244,6 +244,25 @@ class AnswersTest {
                 .isEqualTo(404);
     }
 
+    @ParameterizedTest
+    @CsvSource({"RUNNING, STANDBY, pg-test-2", "RUNNING, PRIMARY, ''", "UNKNOWN, PRIMARY, ''"})
+    void aMemberNamesTheNewPrimaryOnceItsOwnServerIsNone(ServerState state, ServerRole role, String named) {
+        var before = snapshot(server(state, role, false), Optional.empty());
+        var seen = new Snapshot(
+                before.report(),
+                CONFIG,
+                Optional.empty(),
+                false,
+                false,
+                Optional.empty(),
+                Optional.of(InstanceId.parse("pg-test-2")),
+                NOW,
+                before.history(),
+                0);
+        assertThat(Answers.of("/pooled-primary", new TreeMap<>(), seen, NOBODY, NOW, true))
+                .isEqualTo(Answer.text(404, named));
+    }
+
     @Test
     void clientsOfAPoolerStayWhileItsServerIsAwayForAMoment() {
         var crashed = snapshot(PostgresReport.of(ServerState.CRASHED), Optional.empty());
