@@ -1,10 +1,17 @@
 package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.sidecar.RoutingRules.Server;
+import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.runtime.Ticker;
+import io.matriarch.service.ServiceMembers;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -28,6 +36,12 @@ final class Routing {
     /** After a longer gap this agent or HAProxy has stalled, and a server may have been healthy meanwhile. */
     private static final Duration LONGEST_GAP = Upkeep.BETWEEN_PROBES.multipliedBy(3);
 
+    /** Holds {@link #primary} for the next agent, because HAProxy and its sessions outlive this one. */
+    private static final String PRIMARY_FILE = "primary";
+
+    private static final int AGENT_TIMEOUT_MILLIS = 1_000;
+    private static final int ANSWER_BYTES = 1_024;
+
     private record Suspicion(String cause, long sinceNanos) {}
 
     private final Path home;
@@ -38,9 +52,11 @@ final class Routing {
 
     private volatile Optional<Situation> situation = Optional.empty();
 
-    /** The primary for which sessions were last ended; at first, the one that the agent knew when it started. */
+    /** The primary for which sessions were last ended; if no agent has saved one, the first that this agent knew. */
     private volatile Optional<InstanceId> primary = Optional.empty();
 
+    private boolean isSaved;
+    private Set<InstanceId> informed = ConcurrentHashMap.newKeySet();
     private Map<String, Suspicion> suspicions = Map.of();
     private Set<String> ended = Set.of();
     private long roundNanos;
@@ -54,9 +70,17 @@ final class Routing {
 
     void consider(Situation now) {
         if (situation.isEmpty()) {
-            primary = now.leader();
+            primary = readPrimary().or(now::leader);
         }
         situation = Optional.of(now);
+    }
+
+    private Optional<InstanceId> readPrimary() {
+        try {
+            return Optional.of(InstanceId.parse(Files.readString(home.resolve(PRIMARY_FILE))));
+        } catch (IOException | IllegalArgumentException none) {
+            return Optional.empty();
+        }
     }
 
     boolean wantsFastRounds() {
@@ -75,20 +99,25 @@ final class Routing {
                 .map(Server::address)
                 .toList());
         var commands = new ArrayList<String>();
-        var hasChanged = !primary.equals(now.leader());
+        var hasChanged = now.leader().isPresent() && !primary.equals(now.leader());
         if (hasChanged) {
             primary.ifPresent(former -> replacedNanos.put(former, ticker.nanos()));
             suspicions = Map.of();
+            informed = ConcurrentHashMap.newKeySet();
             if (!now.config().keepsHandsOff()) {
                 // They come first, so that a client that reconnects at once reaches the new primary.
                 commands.addAll(Haproxy.orders(now));
             }
         }
+        if (wantsFastRounds()) {
+            askAgents(now, informed);
+        }
         var rules = new RoutingRules(
                 now,
                 servers,
                 expired(servers, RoutingRules.grace(now)),
-                wantsFastRounds() ? new LinkedHashSet<>(replacedNanos.keySet()) : Set.of());
+                new LinkedHashSet<>(replacedNanos.keySet()),
+                new LinkedHashSet<>(informed));
         Haproxy.services(now).stream()
                 .filter(Haproxy::hasFallback)
                 .forEach(service -> commands.add("set map %s %s %s"
@@ -104,7 +133,46 @@ final class Routing {
         SidecarProcess.ask(socket, String.join("; ", commands));
         new FormerWorkers(home.resolve(Haproxy.MASTER_SOCKET)).disconnect(ending);
         ended = ids(servers, rules::endsSessions);
-        primary = now.leader();
+        if (now.leader().isPresent() && (hasChanged || !isSaved)) {
+            primary = now.leader();
+            isSaved = false;
+            Files.deleteIfExists(home.resolve(PRIMARY_FILE));
+            Files.writeString(home.resolve(PRIMARY_FILE), now.leader().get().value(), StandardOpenOption.CREATE_NEW);
+            isSaved = true;
+        }
+    }
+
+    /** HAProxy's checks do not show which primary an agent knows, and their results can be seconds old. Answers count in the next round. */
+    private static void askAgents(Situation now, Set<InstanceId> informed) {
+        for (var member : now.config().members()) {
+            if (!informed.contains(member.instance()) && !now.leader().equals(Optional.of(member.instance()))) {
+                Thread.startVirtualThread(() -> {
+                    if (namesPrimary(member, now)) {
+                        informed.add(member.instance());
+                    }
+                });
+            }
+        }
+    }
+
+    /** An agent that serves HTTPS accepts plain HTTP only from a member's address. */
+    private static boolean namesPrimary(Member member, Situation now) {
+        var request = Sidecar.Probe.http(
+                member.address().value(),
+                now.config().settings().restPort(),
+                ServiceMembers.ASKS_WHO_POOLS_FOR_THE_LEADER);
+        try (var socket = new Socket()) {
+            socket.bind(new InetSocketAddress(now.config().address().value(), 0));
+            socket.connect(new InetSocketAddress(request.address(), request.port()), AGENT_TIMEOUT_MILLIS);
+            socket.setSoTimeout(AGENT_TIMEOUT_MILLIS);
+            socket.getOutputStream().write(request.question().getBytes(StandardCharsets.US_ASCII));
+            var answer = new String(socket.getInputStream().readNBytes(ANSWER_BYTES), StandardCharsets.US_ASCII);
+            return now.leader()
+                    .filter(leader -> answer.endsWith("\n" + leader.value()))
+                    .isPresent();
+        } catch (IOException silent) {
+            return false;
+        }
     }
 
     /** A handshake with the server's own port tells a lost host from a silent agent. Its answer counts in the next round. */

@@ -17,8 +17,14 @@ import java.util.Set;
  *
  * @param expired the ids of the servers that have been {@link Server#isSuspect suspect} for the {@link #grace} period
  * @param replaced the members that were replaced as primary within the grace period
+ * @param informed the members whose agents have named the present primary since
  */
-record RoutingRules(Situation situation, List<Server> servers, Set<String> expired, Set<InstanceId> replaced) {
+record RoutingRules(
+        Situation situation,
+        List<Server> servers,
+        Set<String> expired,
+        Set<InstanceId> replaced,
+        Set<InstanceId> informed) {
 
     private static final int STATUS_COLUMN = 17;
     private static final int CHECK_COLUMN = 36;
@@ -105,13 +111,14 @@ record RoutingRules(Situation situation, List<Server> servers, Set<String> expir
 
     private boolean leadsToFormerPrimary(Server server) {
         var service = server.service();
+        var missesChange = server.hasSilentAgent() && !isPrimary(server) && !informed.contains(server.member());
         if (!isPrimary(server) && followsPrimary(service)) {
             // Without its agent, a pooler does not learn of the new primary.
-            return server.hasSilentAgent() && !replaced.isEmpty();
+            return missesChange && !replaced.isEmpty();
         }
         var hasSuccessor = isForPrimary(service)
                 && servers.stream().anyMatch(other -> other.service().equals(service) && other.passes());
-        return hasSuccessor || (server.hasSilentAgent() && !isPrimary(server) && replaced.contains(server.member()));
+        return hasSuccessor || (missesChange && replaced.contains(server.member()));
     }
 
     /** The last known primary, unless its role is in doubt. In a hands-off pause, which precedes every release, others may change it. */

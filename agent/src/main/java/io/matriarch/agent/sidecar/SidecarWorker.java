@@ -196,8 +196,9 @@ final class SidecarWorker implements Runnable {
         }
     }
 
+    /** While it is suspended, no probe resets the count of silences. */
     private boolean routes() {
-        return upkeep.silences() == 0
+        return (suspended || upkeep.silences() == 0)
                 && wanted.filter(sidecar -> sidecar.reload() instanceof Sidecar.Reload.Dialogue)
                         .isPresent();
     }

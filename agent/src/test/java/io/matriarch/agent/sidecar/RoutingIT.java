@@ -27,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,8 +63,9 @@ class RoutingIT {
     private final FormerPrimaryProbe probe = new FormerPrimaryProbe(Ticker.system());
     private final Path directory;
     private final SidecarProcess haproxy;
-    private final Routing routing;
     private final LosableHost firstServer;
+    private Routing routing;
+    private volatile String namedPrimary = "pg-route-1";
 
     RoutingIT(@TempDir Path directory) throws IOException {
         this.directory = directory;
@@ -79,7 +81,8 @@ class RoutingIT {
             var agent =
                     HttpServer.create(address(member, ClusterSettings.defaults().restPort()), 0);
             agent.createContext("/", exchange -> {
-                exchange.sendResponseHeaders(statuses.get(member - 1), -1);
+                exchange.sendResponseHeaders(statuses.get(member - 1), namedPrimary.length());
+                exchange.getResponseBody().write(namedPrimary.getBytes(StandardCharsets.US_ASCII));
                 exchange.close();
             });
             agent.start();
@@ -163,20 +166,54 @@ class RoutingIT {
     }
 
     @Test
-    void pooledSessionsSurviveASwitchoverAndALaterCrashOfTheAgent() throws Exception {
+    void pooledSessionsSurviveASwitchoverAndACrashOfAnAgentThatKnowsOfIt() throws Exception {
         var sessions = connect();
         assertThat(answers(sessions)).containsOnly(1);
         statuses.set(0, 404);
         statuses.set(1, 200);
+        namedPrimary = "pg-route-2";
         consider(situation(2));
         assertThat(answers(sessions)).containsExactly(1, 1, CLOSED);
-        pass(21);
+        pass(9);
 
         agents.getFirst().stop(0);
         await(1, Server::hasSilentAgent);
         pass(30);
 
         assertThat(answers(sessions)).containsExactly(1, 1, CLOSED);
+    }
+
+    @Test
+    void pooledSessionsEndIfTheAgentCrashesBeforeItKnowsTheNewPrimary() throws Exception {
+        var sessions = connect();
+        assertThat(answers(sessions)).containsOnly(1);
+        statuses.set(0, 404);
+        statuses.set(1, 200);
+        consider(situation(2));
+        pass(9);
+
+        agents.getFirst().stop(0);
+        await(1, Server::hasSilentAgent);
+        routing.round();
+
+        assertThat(answers(sessions)).containsOnly(CLOSED);
+    }
+
+    @Test
+    void aNewAgentEndsSessionsOnlyIfThePrimaryWasReplacedMeanwhile() throws Exception {
+        var sessions = connect();
+        assertThat(answers(sessions)).containsOnly(1);
+        agents.getFirst().stop(0);
+        await(1, Server::hasSilentAgent);
+        routing = new Routing(directory.resolve("haproxy"), nanos::get, probe);
+        consider(new Situation(situation(1).config(), Optional.empty(), true, Optional.empty(), false));
+        consider(situation(1));
+        assertThat(answers(sessions)).containsOnly(1);
+
+        routing = new Routing(directory.resolve("haproxy"), nanos::get, probe);
+        consider(situation(2));
+
+        assertThat(answers(sessions)).containsOnly(CLOSED);
     }
 
     @Test

@@ -421,6 +421,21 @@ class SidecarKeeperIT {
         eventually(() -> assertThat(troubles.get()).isEmpty());
     }
 
+    @Test
+    void aHandsOffPauseTurnsTheFallbackOffAlsoAfterAMissedProbe() {
+        var usual = situation(Optional.empty());
+        agents.forEach(agent -> agent.stop(0));
+        keeper.consider(usual);
+        eventually(() -> assertThat(reached()).isEqualTo("pg-side-1"));
+        processes().forEach(SidecarKeeperIT::freeze);
+        asserting(NOTICED, () -> assertThat(reported).containsExactly("haproxy does not respond"));
+
+        keeper.consider(new Situation(usual.config().withHandsOff(), usual.leader(), false, Optional.empty(), false));
+        processes().forEach(process -> signal("-CONT", process));
+
+        asserting(FOLLOWS, () -> assertThat(reached()).isEmpty());
+    }
+
     /** Also everywhere: at the virtual address HAProxy keeps the same port. */
     @Test
     void aPoolerListensWhereThatIsDeclared() {
@@ -455,8 +470,12 @@ class SidecarKeeperIT {
     }
 
     private static void freeze(long process) {
+        signal("-STOP", process);
+    }
+
+    private static void signal(String signal, long process) {
         try {
-            assertThat(new ProcessBuilder("kill", "-STOP", Long.toString(process))
+            assertThat(new ProcessBuilder("kill", signal, Long.toString(process))
                             .start()
                             .waitFor())
                     .isZero();
