@@ -1,6 +1,7 @@
 package io.matriarch.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -350,32 +351,40 @@ final class InstallationIT {
                         instance.path("host").asText());
     }
 
-    /** PostgreSQL beside them goes on, and nobody fails over. */
+    /** PostgreSQL beside them goes on, and nobody fails over. SidecarKeeperIT skips the minute after which they are replaced. */
     @Test
     @Order(9)
-    void programsBesidePostgresThatHangAreNamedAndReplaced() throws Exception {
+    void programsBesidePostgresThatHangAreNamedAndMayRecover() throws Exception {
         var instance = leader(demo).path("instance").asText();
         var home = home(demo, instance);
         var postmaster = Files.readAllLines(home.resolve("data/postmaster.pid")).getFirst();
         var programs = List.of("haproxy", "pgbouncer", "postgres-exporter");
+        var notes = programs.stream()
+                .map(program -> home.resolve(program + "/process").toFile())
+                .toList();
+        var processes = notes.stream().map(note -> contentOf(note)).toList();
         var hanging = programs.stream()
                 .flatMap(program -> Processes.in(home.resolve(program)).stream())
                 .map(process -> Long.toString(process.pid()))
                 .toList();
         assertThat(hanging).hasSizeGreaterThanOrEqualTo(programs.size());
-        var freeze = new ArrayList<>(List.of("kill", "-STOP"));
-        freeze.addAll(hanging);
-        assertThat(new ProcessBuilder(freeze).start().waitFor()).isZero();
+        signal("-STOP", hanging);
 
         eventually(() -> demo.run("list", "pg-demo").out().contains("does not respond"));
-        eventually(() -> hanging.stream()
-                .noneMatch(process -> ProcessHandle.of(Long.parseLong(process)).isPresent()));
+        signal("-CONT", hanging);
         eventually(() -> !demo.run("list", "pg-demo").out().contains("does not respond"));
         assertThat(psql("SELECT 1", "host=" + leader(demo).path("host").asText() + " port=5433"))
                 .isEqualTo("1");
         assertThat(leader(demo).path("instance").asText()).isEqualTo(instance);
         assertThat(Files.readAllLines(home.resolve("data/postmaster.pid")).getFirst())
                 .isEqualTo(postmaster);
+        assertThat(notes).map(note -> contentOf(note)).isEqualTo(processes);
+    }
+
+    private static void signal(String signal, List<String> processes) throws Exception {
+        var command = new ArrayList<>(List.of("kill", signal));
+        command.addAll(processes);
+        assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
     }
 
     /** It is killed in the middle of a failover. Last, for nobody decides any more when it is over. */
