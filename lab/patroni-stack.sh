@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
-# Starts HAProxy and PgBouncer on one of Patroni's hosts, with the intervals and pool sizes that Matriarch uses: patroni-stack.sh I.
+# Starts HAProxy and PgBouncer on one of Patroni's hosts, with Matriarch's check intervals, timeouts and pool size: patroni-stack.sh I.
+# A failed check ends the server's sessions, as in Patroni's sample haproxy.cfg, because nothing else would end them after a failover.
+# With LAB_PATRONI_STACK=sample the checks are also as slow as there, so that sessions outlast a longer silence.
 # The first call makes the certificate of all hosts.
 set -euo pipefail
 # shellcheck source=lab/env.sh
 . "$(dirname "$(readlink -f "$0")")/env.sh"
 host=${1:?usage: lab/patroni-stack.sh I}
 D=$LAB_DIR
-checks='inter 1000ms fastinter 250ms downinter 500ms rise 2 fall 2' check_timeout=7s keepalives='cli srv'
-[ "${LAB_PATRONI_STACK:-}" != sample ] || checks='inter 3s fall 3 rise 2' check_timeout=5s keepalives=''
+checks='inter 1000ms fastinter 250ms downinter 500ms rise 2 fall 2' check_timeout=7s connect_timeout=1s
+[ "${LAB_PATRONI_STACK:-}" != sample ] || checks='inter 3s fall 3 rise 2' check_timeout=5s connect_timeout=4s
 
 if [ ! -f "$D/tls.crt" ]; then
     names=$(for each in $LAB_HOSTS; do printf 'IP:%s,DNS:%s,' "$(address "$each")" "$(address "$each")"; done)
@@ -31,19 +33,22 @@ default_pool_size = 32
 ignore_startup_parameters = extra_float_digits
 log_connections = 0
 log_disconnections = 0
-server_connect_timeout = 2
+tcp_keepidle = 5
+tcp_keepintvl = 5
+tcp_keepcnt = 8
+server_connect_timeout = 30
 server_login_retry = 0.1
 C
 cat >"$D/haproxy$host.cfg" <<C
 listen primary
     bind $(address "$host"):5433
     option redispatch 1
-    timeout connect 5s
-    timeout client 24h
-    timeout server 24h
+    timeout connect $connect_timeout
+    timeout client 24d
+    timeout server 24d
     timeout check $check_timeout
     option tcpka
-$(for side in $keepalives; do printf "    ${side}tcpka-%s\n" 'idle 5s' 'intvl 2s' 'cnt 3'; done)
+$(for side in cli srv; do printf "    ${side}tcpka-%s\n" 'idle 5s' 'intvl 5s' 'cnt 8'; done)
     option httpchk OPTIONS /primary
     default-server $checks on-marked-down shutdown-sessions
 $(for each in $LAB_HOSTS; do echo "    server pg-test-$each $(address "$each"):6432 check port 8008"; done)

@@ -8,7 +8,7 @@
 #   lab/patroni.sh ctl ARGS...                       patronictl
 #
 # With LAB_PATRONI_STACK=1 it has what Matriarch has by default: TLS, SCRAM, and HAProxy before PgBouncer on port 5433.
-# With LAB_PATRONI_STACK=sample, HAProxy checks as in Patroni's own haproxy.cfg, and has no short keepalives.
+# With LAB_PATRONI_STACK=sample, HAProxy checks as in Patroni's own haproxy.cfg.
 set -euo pipefail
 lab=$(dirname "$(readlink -f "$0")")
 # shellcheck source=lab/env.sh
