@@ -1,22 +1,20 @@
 """The command line of `bench/cold`."""
 
 import argparse
-import json
 import random
 import sys
 import time
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
-from dataclasses import asdict
 from pathlib import Path
 
 from compare import HOME, SYSTEMS, say
-from harness.commands import LabError
 from harness.faults import FAULTS, Fault, crash, kill_orchestrator
-from harness.hosts import Hosts, session
+from harness.hosts import Hosts
 from harness.monitor import Monitor
 from harness.options import at_least
 from harness.outcome import Outcome
+from harness.sampling import collect
 from harness.trial import Trials
 from loaded.measure import FAILOVER_TIMEOUT_S, REJOIN_TIMEOUT_S
 from loaded.report import row, table
@@ -85,23 +83,11 @@ def summary(clusters: list[list[Outcome]]) -> str:
 
 def main() -> int:
     asked = options()
-    clusters: list[list[Outcome]] = []
-    try:
-        asked.out.parent.mkdir(parents=True, exist_ok=True)
-        with session(asked.product.resolve()) as hosts:
-            described = hosts.describe(asked.product)
-            for _ in range(asked.clusters):
-                clusters.append(measure(hosts, asked.settle))
-                asked.out.write_text(json.dumps(described | {"clusters": clusters}, indent=2, default=asdict) + "\n")
-    except KeyboardInterrupt:
-        return 130
-    except (LabError, OSError) as error:
-        print(f"error: {error}", file=sys.stderr)
-        return 1
-    finally:
-        if clusters:
-            print(summary(clusters))
-    return 0
+
+    def clusters(hosts: Hosts) -> Iterator[list[Outcome]]:
+        return (measure(hosts, asked.settle) for _ in range(asked.clusters))
+
+    return collect(asked, "clusters", clusters, summary)
 
 
 if __name__ == "__main__":

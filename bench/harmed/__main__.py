@@ -1,21 +1,18 @@
 """The command line of `bench/harm`."""
 
 import argparse
-import json
 import sys
 from collections.abc import Iterator
-from dataclasses import asdict
 from pathlib import Path
 
 import compare
 from compare import HOME, chosen_of, say
 from harmed.events import EVENTS
 from harmed.measure import Harm, await_ready, measure, row, table
-from harness.commands import LabError
-from harness.hosts import Hosts, session
+from harness.hosts import Hosts
 from harness.options import at_least
+from harness.sampling import collect
 from lab import System
-from results import replace
 
 SYSTEMS = {key: compare.SYSTEMS[key] for key in ("matriarch-async", "patroni", "matriarch-quorum")}
 
@@ -64,27 +61,16 @@ def run_system(hosts: Hosts, system: System, keys: list[str], logs: Path) -> Ite
 
 def main() -> int:
     asked = options()
-    results: list[Harm] = []
-    try:
-        asked.out.parent.mkdir(parents=True, exist_ok=True)
-        logs = asked.out.with_name(f"{asked.out.stem}-logs")
-        with session(asked.product.resolve()) as hosts:
-            hosts.environment["LAB_PATRONI_STACK"] = "sample"
-            described = hosts.describe(asked.product)
-            for key in asked.only:
-                for harm in run_system(hosts, SYSTEMS[key], asked.events * asked.rounds, logs):
-                    say(row([harm]))
-                    results.append(harm)
-                    replace(asked.out, json.dumps(described | {"results": results}, indent=1, default=asdict) + "\n")
-    except KeyboardInterrupt:
-        return 130
-    except (LabError, OSError) as error:
-        print(f"error: {error}", file=sys.stderr)
-        return 1
-    finally:
-        if results:
-            print(table(results))
-    return 0
+    logs = asked.out.with_name(f"{asked.out.stem}-logs")
+
+    def results(hosts: Hosts) -> Iterator[Harm]:
+        hosts.environment["LAB_PATRONI_STACK"] = "sample"
+        for key in asked.only:
+            for harm in run_system(hosts, SYSTEMS[key], asked.events * asked.rounds, logs):
+                say(row([harm]))
+                yield harm
+
+    return collect(asked, "results", results, table)
 
 
 if __name__ == "__main__":
