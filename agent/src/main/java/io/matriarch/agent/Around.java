@@ -14,6 +14,8 @@ import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.id.Epoch;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Everything around PostgreSQL on this node, which follows from what the agent knows. */
@@ -78,8 +80,18 @@ record Around(
                                 state.lastReport()
                                         .filter(report ->
                                                 report.servesWrites() || clients.needsVirtualIp(spec.address()))
-                                        .flatMap(AgentReport::heldEpoch))),
+                                        .flatMap(AgentReport::heldEpoch)
+                                        .or(() -> remainsPrimaryOf(state)))),
                         address::withdraw);
+    }
+
+    /** A slow or frozen primary keeps its claim to the address, because only etcd could grant another. */
+    static Optional<Epoch> remainsPrimaryOf(AgentState state) {
+        return state.server()
+                .deadline()
+                .primaryOf()
+                .filter(epoch ->
+                        state.pledge().isToLead() && epoch.equals(state.pledge().accepted()));
     }
 
     static AddressFacts addressFacts(AgentState state, long nowNanos) {

@@ -307,4 +307,11 @@ class WriteDeadlineTest {
                 world.now + ofSeconds(5).toNanos(), ofSeconds(22).toNanos());
         assertRunsOn(world.agentRestarts().runs(ofMinutes(1)));
     }
+
+    @Test
+    void aFrozenPrimaryKeepsItsClaimToTheVirtualIpUntilItIsKilled() {
+        var world = frozen();
+        assertThat(Around.remainsPrimaryOf(world.state)).contains(new Epoch(1));
+        assertThat(Around.remainsPrimaryOf(world.runs(ofSeconds(30)).state)).isEmpty();
+    }
 }
