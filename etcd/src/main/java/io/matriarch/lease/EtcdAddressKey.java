@@ -28,6 +28,7 @@ public final class EtcdAddressKey implements AddressKey {
     private volatile long heardNanos;
     private Optional<KeyStream> stream = Optional.empty();
     private Optional<Long> lease = Optional.empty();
+    private Duration leaseTtl = Duration.ZERO;
     private final HourlyCompaction compaction = new HourlyCompaction();
     private volatile boolean compacts = true;
 
@@ -160,12 +161,16 @@ public final class EtcdAddressKey implements AddressKey {
         stream = Optional.empty();
         var budget = Budget.of(ticker, patience);
         var ttl = Duration.ofSeconds(record.hold().plusMillis(999).toSeconds());
-        if (!(channels.ask(budget, (channel, limit) -> EtcdCalls.grant(channel, ttl, limit))
-                instanceof EtcdReply.Answer<Long>(var leaseId))) {
-            return Outcome.SILENT;
+        // A lease lasts for an hour, so attempts share one.
+        if (lease.isEmpty() || !ttl.equals(leaseTtl)) {
+            if (!(channels.ask(budget, (channel, limit) -> EtcdCalls.grant(channel, ttl, limit))
+                    instanceof EtcdReply.Answer<Long>(var leaseId))) {
+                return Outcome.SILENT;
+            }
+            lease = Optional.of(leaseId);
+            leaseTtl = ttl;
         }
-        lease = Optional.of(leaseId);
-        return write(record, new Condition.Unchanged(key, last.keyRevision()), leaseId, budget);
+        return write(record, new Condition.Unchanged(key, last.keyRevision()), lease.orElseThrow(), budget);
     }
 
     @Override
@@ -193,7 +198,10 @@ public final class EtcdAddressKey implements AddressKey {
                 forget(beat.answer().revision(), budget);
                 yield Outcome.WRITTEN;
             }
-            case EtcdReply.NoSuchLease<LeaseStep.Beat> _ -> Outcome.REFUSED;
+            case EtcdReply.NoSuchLease<LeaseStep.Beat> _ -> {
+                lease = Optional.empty();
+                yield Outcome.REFUSED;
+            }
             case EtcdReply.Silence<LeaseStep.Beat> _ -> Outcome.SILENT;
         };
     }

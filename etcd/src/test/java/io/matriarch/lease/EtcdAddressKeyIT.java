@@ -99,4 +99,18 @@ class EtcdAddressKeyIT {
         }
         assertThatThrownBy(() -> etcd.ctl("get", KEY, "--rev=2")).hasMessageContaining("compacted");
     }
+
+    @Test
+    void refusedAttemptsShareOneLeaseWhileItExists() {
+        etcd.ctl("put", EPOCH, "2 pg-test-2");
+        assertThat(take(one, record(1, 1))).isEqualTo(Outcome.REFUSED);
+        assertThat(take(one, record(1, 1))).isEqualTo(Outcome.REFUSED);
+        var leases = etcd.ctl("lease", "list").lines().skip(1).toList();
+        assertThat(leases).hasSize(1);
+
+        etcd.ctl("lease", "revoke", leases.getFirst());
+        etcd.ctl("put", EPOCH, "3 pg-test-1");
+        assertThat(take(one, record(1, 3))).isEqualTo(Outcome.REFUSED);
+        assertThat(take(one, record(1, 3))).isEqualTo(Outcome.WRITTEN);
+    }
 }
