@@ -11,6 +11,7 @@ import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.report.FrozenPrimary;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.service.ServiceMembers;
 import java.math.BigDecimal;
@@ -58,9 +59,7 @@ final class Answers {
         var standbyLeader = seen.isStandbyLeaderAt(now);
         return switch (path) {
             case ServiceMembers.ASKS_WHO_POOLS_FOR_THE_LEADER ->
-                Answer.text(
-                        seen.poolsForLeaderAt(now) ? Answer.OK : Answer.NOT_FOUND,
-                        withBody ? primaryOfStandby(seen) : "");
+                Answer.text(pooledPrimaryStatus(seen, now), withBody ? primaryOfStandby(seen) : "");
             case "/failsafe" -> Answer.json(Answer.OK, failsafe(seen));
             case "/patroni" -> Answer.json(Answer.OK, whole(seen, inquiry));
             case "/liveness" -> code(isAlive(seen, now));
@@ -112,6 +111,14 @@ final class Answers {
                 .forEach(member -> node.put(
                         PatroniWords.name(member.instance(), config), PatroniWords.apiUrl(member.address(), config)));
         return node;
+    }
+
+    /** A 404 keeps the pooler's sessions through a change of primary. The agent of a frozen primary may never hear of that change. */
+    private static int pooledPrimaryStatus(Snapshot seen, long now) {
+        if (FrozenPrimary.isShownBy(seen.server())) {
+            return Answer.UNAVAILABLE;
+        }
+        return seen.poolsForLeaderAt(now) ? Answer.OK : Answer.NOT_FOUND;
     }
 
     /** Tells other agents that this member has followed a change of primary. Empty while its own server may still be a primary. */

@@ -111,7 +111,10 @@ record RoutingRules(
 
     private boolean leadsToFormerPrimary(Server server) {
         var service = server.service();
-        var missesChange = server.hasSilentAgent() && !isPrimary(server) && !informed.contains(server.member());
+        // The check of such a service is refused only for a frozen primary.
+        var isFrozen = followsPrimary(service) && replaced.contains(server.member());
+        var missesChange =
+                (server.hasSilentAgent() || isFrozen) && !isPrimary(server) && !informed.contains(server.member());
         if (!isPrimary(server) && followsPrimary(service)) {
             // Without its agent, a pooler does not learn of the new primary.
             return missesChange && !replaced.isEmpty();

@@ -22,6 +22,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.report.FrozenPrimary;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
@@ -232,6 +233,13 @@ class AnswersTest {
         assertThat(status("/primary", late)).isEqualTo(503);
         assertThat(status("/read-only", late)).isEqualTo(503);
         assertThat(status("/health", late)).isEqualTo(200);
+    }
+
+    @Test
+    void aFrozenPrimaryRefusesTheCheckOfItsPooler() {
+        var frozen = FrozenPrimary.report(server(ServerState.RUNNING, ServerRole.PRIMARY, false));
+        assertThat(status("/pooled-primary", snapshot(frozen, Optional.empty())))
+                .isEqualTo(503);
     }
 
     @Test

@@ -200,6 +200,19 @@ class RoutingIT {
     }
 
     @Test
+    void sessionsToAFrozenPrimaryEndWhenItIsReplaced() throws Exception {
+        var sessions = connect();
+        assertThat(answers(sessions)).containsOnly(1);
+        statuses.set(0, 503);
+        statuses.set(1, 200);
+        consider(situation(2));
+        await(1, Server::fails);
+        routing.round();
+
+        assertThat(answers(sessions)).containsExactly(CLOSED, 1, CLOSED);
+    }
+
+    @Test
     void aNewAgentEndsSessionsOnlyIfThePrimaryWasReplacedMeanwhile() throws Exception {
         var sessions = connect();
         assertThat(answers(sessions)).containsOnly(1);
