@@ -32,6 +32,10 @@ final class Acknowledgements {
         turn.acknowledging = turn.acknowledging.recorded(standbys);
     }
 
+    static void adopted(Turn turn, boolean async) {
+        turn.acknowledging = turn.acknowledging.adopted(async);
+    }
+
     static void leadershipEnded(Turn turn) {
         turn.acknowledging = turn.acknowledging.unrecorded();
     }
@@ -147,10 +151,14 @@ final class Acknowledgements {
                                         || member.patroni().syncPriority() == 0));
     }
 
-    /** It may have led before, in an epoch in which it waited for standbys that stream under other names by now. */
+    /**
+     * It may have led before, in an epoch in which it waited for standbys that stream under other names by now. A new agent in failsafe mode
+     * leaves a set of quorum mode alone, because etcd may still have it, and releases held commits only once a standby has caught up.
+     */
     private static void waitForNobody(Turn turn, Epoch epoch) {
         var isCertain = turn.holding.isFor(epoch, turn.now) || turn.acknowledging.known();
-        if (isCertain && !RpoGuard.hold(turn)) {
+        var mayHold = isCertain || turn.acknowledging.foundAsync();
+        if (mayHold && !RpoGuard.hold(turn) && (isCertain || turn.lag.hasCaughtUp())) {
             isTold(turn, StandbyRecord.settled(epoch, StandbySet.NONE));
         }
     }

@@ -12,10 +12,11 @@ import java.util.Optional;
  * @param known whether etcd has said what it has on record, since the key is held
  * @param recorded what etcd was last seen to have, while the key is held
  * @param applied what PostgreSQL counts by, as far as it was told in this life of the agent
+ * @param foundAsync whether this agent found PostgreSQL without a synchronous set of quorum mode; it matters only until etcd answers
  */
-record Acknowledging(boolean known, Optional<StoredStandbys> recorded, Optional<Applied> applied) {
+record Acknowledging(boolean known, Optional<StoredStandbys> recorded, Optional<Applied> applied, boolean foundAsync) {
 
-    static final Acknowledging UNKNOWN = new Acknowledging(false, Optional.empty(), Optional.empty());
+    static final Acknowledging UNKNOWN = new Acknowledging(false, Optional.empty(), Optional.empty(), false);
 
     /**
      * What PostgreSQL was told.
@@ -26,24 +27,32 @@ record Acknowledging(boolean known, Optional<StoredStandbys> recorded, Optional<
      */
     record Applied(Epoch epoch, StandbySet standbys, Optional<Lsn> barrier, Optional<Lsn> end) {}
 
+    Acknowledging adopted(boolean async) {
+        return new Acknowledging(known, recorded, applied, async);
+    }
+
     /** Etcd has said so. */
     Acknowledging recorded(Optional<StoredStandbys> seen) {
-        return new Acknowledging(true, seen, applied);
+        return new Acknowledging(true, seen, applied, false);
     }
 
     /** Another may lead by now, and have its own on record. */
     Acknowledging unrecorded() {
-        return new Acknowledging(false, Optional.empty(), applied);
+        return new Acknowledging(false, Optional.empty(), applied, false);
     }
 
     Acknowledging applied(Epoch epoch, StandbySet standbys, Optional<Lsn> barrier) {
-        return new Acknowledging(known, recorded, Optional.of(new Applied(epoch, standbys, barrier, Optional.empty())));
+        return new Acknowledging(
+                known, recorded, Optional.of(new Applied(epoch, standbys, barrier, Optional.empty())), foundAsync);
     }
 
     /** Every process of PostgreSQL has heard of it. */
     Acknowledging heard(Optional<Lsn> end) {
         return new Acknowledging(
-                known, recorded, applied.map(now -> new Applied(now.epoch(), now.standbys(), now.barrier(), end)));
+                known,
+                recorded,
+                applied.map(now -> new Applied(now.epoch(), now.standbys(), now.barrier(), end)),
+                foundAsync);
     }
 
     /** PostgreSQL waits for nobody. */
@@ -53,7 +62,7 @@ record Acknowledging(boolean known, Optional<StoredStandbys> recorded, Optional<
 
     /** Nothing is known of what PostgreSQL counts by. */
     Acknowledging unapplied() {
-        return new Acknowledging(known, recorded, Optional.empty());
+        return new Acknowledging(known, recorded, Optional.empty(), foundAsync);
     }
 
     Optional<StoredStandbys> recordedFor(Epoch epoch) {

@@ -51,6 +51,10 @@ record ReplicationLag(
         return measured.filter(Check::ahead).isPresent();
     }
 
+    boolean hasCaughtUp() {
+        return measured.filter(Check::standbySeen).isPresent() && !isAhead();
+    }
+
     boolean isOnRecord() {
         return recorded.orElse(false);
     }

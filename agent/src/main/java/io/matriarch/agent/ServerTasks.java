@@ -86,7 +86,10 @@ final class ServerTasks {
         }
         switch (result) {
             case WorkResult.Plain(var outcome) -> conclude(turn, work, outcome);
-            case WorkResult.Adopted(var running) -> ServerNews.adopted(turn, running);
+            case WorkResult.Adopted(var running, var async) -> {
+                ServerNews.adopted(turn, running);
+                Acknowledgements.adopted(turn, async);
+            }
             case WorkResult.Inspected(var directory) -> ServerNews.inspected(turn, directory);
             case WorkResult.EndOfWal found -> ServerNews.endOfWalFound(turn, found);
             case WorkResult.Fitted(var fit) -> RepairProgress.fitted(turn, work, fit);

@@ -18,7 +18,7 @@ final class ServerWorker {
     /** Does it, in the calling thread. */
     WorkResult perform(ServerWork work, Consumer<Progress> progress) {
         return switch (work) {
-            case ServerWork.Adopt() -> new WorkResult.Adopted(server.adopt());
+            case ServerWork.Adopt() -> new WorkResult.Adopted(server.adopt(), server.isAsync());
             case ServerWork.Inspect() -> new WorkResult.Inspected(server.inspect());
             case ServerWork.CheckFit(var leader) -> new WorkResult.Fitted(server.fitFor(leader));
             case ServerWork.FindEndOfWal() -> new WorkResult.EndOfWal(server.endOfWal());

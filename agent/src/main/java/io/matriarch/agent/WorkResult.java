@@ -13,8 +13,16 @@ public sealed interface WorkResult {
     /** Of everything that is done or not. */
     record Plain(Outcome outcome) implements WorkResult {}
 
-    /** Of {@link ServerWork.Adopt}: whether a server runs. */
-    record Adopted(boolean running) implements WorkResult {}
+    /**
+     * Of {@link ServerWork.Adopt}: whether a server runs.
+     *
+     * @param async whether its configuration is known to have no synchronous set of quorum mode
+     */
+    record Adopted(boolean running, boolean async) implements WorkResult {
+        public Adopted(boolean running) {
+            this(running, false);
+        }
+    }
 
     /** Of {@link ServerWork.Inspect}. */
     record Inspected(DataDirectory directory) implements WorkResult {}

@@ -634,7 +634,9 @@ final class AgentWorld {
         }
         switch (work) {
             case ServerWork.Adopt _ -> {
-                return new WorkResult.Adopted(running.isPresent());
+                return new WorkResult.Adopted(
+                        running.isPresent(),
+                        waitsFor().isEmpty() || counts.orElseThrow().epoch().equals(Epoch.NONE));
             }
             case ServerWork.Inspect _ -> {
                 return new WorkResult.Inspected(disk);

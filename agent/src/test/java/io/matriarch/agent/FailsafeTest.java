@@ -14,6 +14,7 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -116,6 +117,40 @@ class FailsafeTest {
         world.agentRestarts().attached();
         answered(world, List.of(OTHER), LONG);
         assertThat(world.isWritable()).isTrue();
+    }
+
+    @Test
+    void aRestartedAgentHoldsCommitsUntilAStandbyHasCaughtUp() {
+        var world = lagsAfterARestartWithoutEtcd(leading());
+        assertThat(world.waitsFor()).isEqualTo(StandbySet.of(List.of(OTHER)));
+
+        world.links = List.of();
+        answered(world.agentRestarts().attached(), List.of(OTHER), LONG);
+        assertThat(world.waitsFor()).isEqualTo(StandbySet.of(List.of(OTHER)));
+
+        world.links = List.of(AgentWorld.link(OTHER, 0, world.position.value()));
+        answered(world, List.of(OTHER), Duration.ofSeconds(1));
+        assertThat(world.waitsFor()).isEqualTo(StandbySet.NONE);
+    }
+
+    @Test
+    void aRestartedAgentKeepsASynchronousSetThatEtcdMayStillHave() {
+        var world =
+                leading().told(leadCounting(2, StandbySet.of(List.of(OTHER)))).settles();
+        world.records = false;
+        lagsAfterARestartWithoutEtcd(world.told(lead(2)).settles());
+        assertThat(world.isWritable()).isTrue();
+        assertThat(world.works()).doesNotContain("Count");
+    }
+
+    private static AgentWorld lagsAfterARestartWithoutEtcd(AgentWorld world) {
+        world.links = List.of(AgentWorld.link(OTHER, 0, world.position.value()));
+        world.etcdAnswers = false;
+        answered(world, List.of(OTHER), LONG);
+        answered(world.agentRestarts().attached(), List.of(OTHER), LONG);
+        world.position = new Lsn(world.position.value() + (2 << 20));
+        answered(world, List.of(OTHER), Duration.ofMillis(500));
+        return world;
     }
 
     @Test

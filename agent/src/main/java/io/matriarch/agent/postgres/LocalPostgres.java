@@ -695,6 +695,16 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     @Override
+    public boolean isAsync() {
+        try {
+            // Only quorum mode has an epoch in the standbys' names.
+            return !installation.waitsFor().contains("@");
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    @Override
     public void onExit(Runnable listener) {
         postmaster.onExit(listener);
     }

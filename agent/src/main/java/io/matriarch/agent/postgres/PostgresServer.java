@@ -148,6 +148,11 @@ public interface PostgresServer extends AutoCloseable {
     /** Adopts a running server of this data directory, as after a restart of the agent; empty when none runs. */
     boolean adopt();
 
+    /** Whether its configuration is known to have no synchronous set of quorum mode. Commits may still be held for {@code pg_rpo}. */
+    default boolean isAsync() {
+        return false;
+    }
+
     /** While this is on, {@link #observe} corrects nothing that it finds. */
     default void handsOff(boolean on) {}
 

@@ -58,7 +58,7 @@ final class Phrases {
             case WorkResult.EndOfWal(var position) ->
                 Optional.of(position.map("its WAL on disk ends at %s"::formatted)
                         .orElse("the end of its WAL on disk is unknown"));
-            case WorkResult.Adopted(var running) ->
+            case WorkResult.Adopted(var running, var _) ->
                 running ? Optional.of("adopts the running PostgreSQL") : Optional.empty();
             case WorkResult.WalChecked(WalStorage.Check.Damaged(var damage)) ->
                 Optional.of("finds " + damage.sentence());

@@ -124,7 +124,9 @@ final class Lifecycle {
             if (server.isRunning() && !agent.isWatching()) {
                 agent.watch();
             }
-            done.accept(new WorkResult.Adopted(server.isRunning()));
+            var quorum = agent.disk.waitsFor() instanceof SyncRule.Any(var _, var names)
+                    && names.getFirst().contains("@");
+            done.accept(new WorkResult.Adopted(server.isRunning(), !quorum));
         });
     }
 
