@@ -45,6 +45,8 @@ final class Look {
      *
      * <p>Who streams comes first: where a primary's WAL ends is not from before that ({@code Acknowledgements} rests on it). Likewise the replay
      * position is read before the WAL receiver's row, so that it exceeds {@code latest_end_lsn} only if the upstream has less WAL.
+     *
+     * <p>No view is read, because any role can queue an exclusive lock on one. Every login needs pg_database anyway.
      */
     private static final String PREPARE =
             """
@@ -79,7 +81,7 @@ final class Look {
                                     WHEN wait_event IN ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval',
                                                         'RestoreCommand', 'WalReceiverExit')
                                     THEN 'WAITING_FOR_WAL' ELSE 'APPLYING' END
-                        FROM pg_stat_activity WHERE backend_type = 'startup')
+                        FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup')
                    END AS startup,
                    extract(epoch FROM clock_timestamp() - w.last_msg_receipt_time) AS silence_seconds,
                    w.last_msg_receipt_time::text AS received_at, (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS clock_millis,
@@ -92,7 +94,7 @@ final class Look {
                                           - current_setting('recovery_min_apply_delay')::interval)
                    END AS behind_seconds,
                    current_setting('matriarch.parameters', true) AS declared,
-                   (SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots
+                   (SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_get_replication_slots()
                     WHERE NOT temporary AND wal_status IS DISTINCT FROM 'lost') AS slots,
                    (SELECT string_agg(n, ', ')
                     FROM unnest(string_to_array(translate(lower(current_setting('synchronized_standby_slots', true)), ' "', ''), ',')) n
@@ -100,8 +102,8 @@ final class Look {
                    $TLS AS tls,
                    pg_conf_load_time()::text AS loaded_at
             FROM (SELECT pg_is_in_recovery() AS standby, pg_last_wal_replay_lsn() AS replayed) r
-            LEFT JOIN pg_stat_wal_receiver w ON true,
-                 (SELECT count(*)::int, $LONG AS long_transactions FROM pg_stat_activity WHERE backend_type = 'client backend') clients
+            LEFT JOIN pg_stat_get_wal_receiver() w ON w.pid IS NOT NULL,
+                 (SELECT count(*)::int, $LONG AS long_transactions FROM pg_stat_get_activity(NULL) WHERE backend_type = 'client backend') clients
             """.replace("$TLS", ServerTls.LOADED).replace("$LONG", OpenTransaction.LONG_ONES);
 
     private static final String QUERY = "EXECUTE matriarch_standbys; EXECUTE matriarch_status";
@@ -135,7 +137,7 @@ final class Look {
         }
     }
 
-    /** Any role can queue an exclusive lock on a view or catalog. What the pg_rpo guard and the synchronous set need comes from functions alone. */
+    /** Any role can queue an exclusive lock on a catalog, too. What the pg_rpo guard and the synchronous set need comes from functions alone. */
     private static PostgresReport withNewPositions(PostgresReport primary, Connection connection) throws SQLException {
         try (var statement = connection.createStatement()) {
             statement.execute("EXECUTE matriarch_standbys");

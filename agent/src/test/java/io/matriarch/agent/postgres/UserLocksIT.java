@@ -3,12 +3,13 @@ package io.matriarch.agent.postgres;
 import static io.matriarch.agent.postgres.Herd.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.internal.parameter.PendingParameters;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.site.SiteQuery;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.testing.Eventually;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,20 +46,45 @@ class UserLocksIT {
     }
 
     @Test
-    void aPrimarysPollGoesOnWithoutALockedView() throws SQLException {
+    void newSessionsWaitForNoSystemView() throws SQLException {
+        try (var herd = Herd.streaming(1);
+                var admin = herd.member(1).superuser()) {
+            var primary = herd.member(1);
+            // LOCK would include the catalogs behind a view.
+            var views = Sql.values(admin, "SELECT viewname FROM pg_views WHERE schemaname = 'pg_catalog'");
+            Sql.values(admin, "SET allow_system_table_mods = on; BEGIN");
+            for (var view : views) {
+                Sql.values(admin, "CREATE RULE r AS ON DELETE TO %s DO INSTEAD NOTHING".formatted(view));
+            }
+
+            try (var session = primary.superuser()) {
+                var report = new Look(new PendingParameters()).at(session);
+                assertThat(report.isWritable()).isTrue();
+                assertThat(SiteQuery.on(session).system())
+                        .isEqualTo(report.system().orElseThrow());
+            }
+            assertDone(
+                    primary.server().count(Epoch.NONE, StandbySet.NONE, false).outcome());
+            assertDone(primary.server().commit());
+        }
+    }
+
+    @Test
+    void aPrimarysOpenSessionPollsWhileEveryCatalogIsLocked() throws SQLException {
         try (var herd = Herd.streaming(1);
                 var admin = herd.member(1).superuser()) {
             var primary = herd.member(1);
             var before = primary.report().position().orElseThrow();
-            Sql.values(admin, "BEGIN; LOCK pg_stat_wal_receiver");
             assertDone(primary.server().commit());
+            var catalogs = Sql.values(admin, "SELECT tablename FROM pg_tables WHERE schemaname = 'pg_catalog'");
+            Sql.values(admin, "BEGIN; LOCK " + String.join(", ", catalogs));
 
             assertThat(primary.report().position().orElseThrow()).isGreaterThan(before);
-
-            Eventually.asserting(
-                    Herd.LIMIT,
-                    () -> assertThat(primary.query("SELECT count(*) FROM pg_locks WHERE NOT granted"))
-                            .isEqualTo("0"));
+            assertThat(
+                            Sql.values(
+                                    admin,
+                                    "SELECT pid FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE NOT granted AND application_name = 'matriarch'"))
+                    .isEmpty();
         }
     }
 
@@ -74,12 +100,15 @@ class UserLocksIT {
                     assertDone(primary.server().count(Epoch.NONE, set, false).outcome());
                     assertThat(primary.query("SHOW synchronous_standby_names"))
                             .isEqualTo(Configuration.waitingFor(Epoch.NONE, set));
+                    assertThat(primary.server().isAsync()).isTrue();
                 }
             });
             while (!changes.isDone()) {
                 assertDone(primary.server().reconfigure(primary.settings()));
             }
             changes.join();
+            assertDone(primary.server().count(new Epoch(1), other, false).outcome());
+            assertThat(primary.server().isAsync()).isFalse();
         }
     }
 }

@@ -21,7 +21,7 @@ final class DiskQueries {
                               ELSE pg_current_wal_lsn() END AS lsn,
                          pg_size_bytes(current_setting('wal_segment_size')) AS segment) e
             CROSS JOIN (SELECT min(substr(name, 9) COLLATE "C") AS name FROM pg_ls_dir('pg_wal') name WHERE name ~ '^[0-9A-F]{24}$') o
-            LEFT JOIN pg_replication_slots s ON s.restart_lsn IS NOT NULL AND s.wal_status <> 'lost'
+            LEFT JOIN pg_get_replication_slots() s ON s.restart_lsn IS NOT NULL AND s.wal_status <> 'lost'
             ORDER BY s.slot_name""";
 
     private DiskQueries() {}
@@ -38,7 +38,7 @@ final class DiskQueries {
                     CROSS JOIN pg_ls_dir(directory, true, false) entry
                     LEFT JOIN pg_ls_dir(CASE WHEN entry ~ 'fileset$' THEN directory || '/' || entry END, true, false) part ON true
                     GROUP BY 1) t
-                JOIN pg_stat_activity a USING (pid)
+                JOIN pg_stat_get_activity(NULL) a USING (pid)
                 WHERE CASE WHEN bytes > %d THEN CASE a.state WHEN 'active' THEN pg_cancel_backend(a.pid) ELSE pg_terminate_backend(a.pid) END END""".formatted(String.join(",", volume.tablespaceOids()), aboveBytes);
     }
 

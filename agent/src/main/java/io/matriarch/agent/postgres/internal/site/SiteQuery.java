@@ -45,7 +45,7 @@ public record SiteQuery(
                    CASE WHEN r.standby THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END AS position,
                    CASE WHEN r.standby THEN (extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000)::bigint END AS behind,
                    c.timeline_id, c.redo_lsn, current_setting('%s', true) AS advert,
-                   (SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots
+                   (SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_get_replication_slots()
                     WHERE NOT temporary AND wal_status IS DISTINCT FROM 'lost') AS slots, %s
             FROM (SELECT pg_is_in_recovery() AS standby) r, pg_control_checkpoint() c""".formatted(
                     SiteAdvert.PARAMETER,
