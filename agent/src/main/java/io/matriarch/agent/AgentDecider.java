@@ -5,6 +5,7 @@ import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.internal.host.MemberStatus;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What an agent does next: a pure function of its state, one input and the time. It runs inside the agent and, unchanged,
@@ -29,14 +30,19 @@ public final class AgentDecider {
      * @param nowNanos monotonic time; the same clock throughout the life of a state
      */
     public static Step step(AgentState state, Input input, long nowNanos) {
+        return step(state, input, nowNanos, Set.of());
+    }
+
+    /** The same without the side features of these names ({@link Turn#sideFeature}). */
+    static Step step(AgentState state, Input input, long nowNanos, Set<String> skipped) {
         return input instanceof Input.Tick && state.quiet().isForALook(nowNanos)
                 ? Reporting.look(state, nowNanos)
-                : wholeStep(state, input, nowNanos);
+                : wholeStep(state, input, nowNanos, skipped);
     }
 
     /** Goes through all there is, also when nothing can come of it. */
-    static Step wholeStep(AgentState state, Input input, long nowNanos) {
-        var turn = new Turn(state, nowNanos);
+    static Step wholeStep(AgentState state, Input input, long nowNanos, Set<String> skipped) {
+        var turn = new Turn(state, nowNanos, skipped);
         Singing.discardPause(turn, nowNanos - state.quiet().untilNanos());
         absorb(turn, input);
         Singing.noteProgress(turn);
@@ -53,8 +59,8 @@ public final class AgentDecider {
             converge(turn);
             if (!turn.config.keepsHandsOff()) {
                 Leading.pursueWhileConfiguring(turn);
-                WalIntegrity.watch(turn);
-                Archiving.pursue(turn);
+                turn.sideFeature("the WAL check", () -> WalIntegrity.watch(turn));
+                turn.sideFeature("the backups", () -> Archiving.pursue(turn));
             }
             WriteDeadline.update(turn);
             // An outcome that has come up just now does not wait for whatever comes next.
@@ -79,7 +85,7 @@ public final class AgentDecider {
             case Input.Ended ended -> ServerTasks.ended(turn, ended);
             case Input.Progressed(var id, var progress) -> {
                 ServerTasks.progressed(turn, id, progress);
-                Archiving.progressed(turn, id, progress);
+                turn.sideFeature("the backup status", () -> Archiving.progressed(turn, id, progress));
             }
             case Input.Answered answered -> LeaseKeeping.answered(turn, answered);
             case Input.Saved saved -> Reporting.saved(turn, saved);
@@ -87,9 +93,12 @@ public final class AgentDecider {
             case Input.Surrounded(var troubles) -> Reporting.sidecarsChecked(turn, troubles);
             case Input.Supplied() -> ServerTasks.requestReconfigure(turn);
             case Input.Heard(var byEtcd) -> Reporting.publishEnded(turn, byEtcd);
-            case Input.ArchiveSeen(var id, var report) -> Archiving.seen(turn, id, report);
-            case Input.IntegritySeen(var report) -> Archiving.seen(turn, report);
-            case Input.BackedUp(var id, var outcome) -> Archiving.ended(turn, id, outcome);
+            case Input.ArchiveSeen(var id, var report) ->
+                turn.sideFeature("the backup status", () -> Archiving.seen(turn, id, report));
+            case Input.IntegritySeen(var report) ->
+                turn.sideFeature("the integrity checks", () -> Archiving.seen(turn, report));
+            case Input.BackedUp(var id, var outcome) ->
+                turn.sideFeature("the backup status", () -> Archiving.ended(turn, id, outcome));
             case Input.PeerSeen seen -> SiteLink.seen(turn, seen);
             case Input.Tick() -> {}
         }

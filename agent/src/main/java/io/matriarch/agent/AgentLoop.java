@@ -8,6 +8,7 @@ import io.matriarch.agent.internal.deadman.Guardian;
 import io.matriarch.agent.internal.shell.Failures;
 import io.matriarch.agent.internal.shell.Inbox;
 import io.matriarch.agent.internal.shell.SerialWorker;
+import io.matriarch.agent.internal.shell.SideFeatureFailure;
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
@@ -33,7 +34,9 @@ import io.matriarch.runtime.TcpProbe;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -172,7 +175,7 @@ final class AgentLoop {
                 && !Orders.isSucceeded(state.channels(), channel)) {
             failures.isolate("catalog changes", () -> outlets.server().order(order));
         }
-        var step = AgentDecider.step(state, input, ticker.nanos());
+        var step = decide(input);
         for (var action : step.actions()) {
             if (action instanceof Action.KeepConfig(var config) && !config.equals(storedConfig)) {
                 storeAndRepeat(config, input);
@@ -186,6 +189,19 @@ final class AgentLoop {
         inputs.done(input);
         failures.isolate("the status log", () -> tellPeople(before, state.lastReport()));
         return step.wakeAtNanos();
+    }
+
+    /** A step has no effect before it returns, so it is repeated without each side feature that throws. */
+    private Step decide(Input input) {
+        var skipped = new HashSet<String>();
+        while (true) {
+            try {
+                return AgentDecider.step(state, input, ticker.nanos(), skipped);
+            } catch (SideFeatureFailure failure) {
+                skipped.add(failure.feature());
+                failures.warn(failure.feature(), Objects.requireNonNull(failure.getCause()));
+            }
+        }
     }
 
     /**
@@ -299,9 +315,15 @@ final class AgentLoop {
     }
 
     private FromAgent withClients(FromAgent message) {
-        return message instanceof FromAgent.Reported(var report)
-                ? new FromAgent.Reported(report.withClients(outlets.clients().get()))
-                : message;
+        try {
+            return message instanceof FromAgent.Reported(var report)
+                    ? new FromAgent.Reported(
+                            report.withClients(outlets.clients().get()))
+                    : message;
+        } catch (RuntimeException bug) {
+            failures.warn("the report on clients", bug);
+            return message;
+        }
     }
 
     private static void beside(String name, Runnable action) {

@@ -124,7 +124,8 @@ final class AgentProcess {
         var pledge = files.pledge();
         var socket = files.socket();
         var vigil = guardian.begin(until -> inputs.add(new Input.DeadlineAcknowledged(until)));
-        var decider = lease.caller().map(etcd -> new DeciderThread(config, etcd, ticker, clock, inputs::order));
+        var decider =
+                lease.caller().map(etcd -> new DeciderThread(config, etcd, ticker, clock, inputs::order, failures));
         var orchestrators = new CompletableFuture<ControlServer>();
         var upgrades = new UpgradeWorker(
                 server.upgrade(), message -> orchestrators.join().tell(message));

@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.agent.decider.DeciderHost;
 import io.matriarch.agent.decider.DeciderLoop;
 import io.matriarch.agent.decider.OwnView;
+import io.matriarch.agent.internal.shell.Failures;
 import io.matriarch.cluster.SteadyClock;
 import io.matriarch.lease.DeciderWarmup;
 import io.matriarch.lease.EtcdCaller;
@@ -38,6 +39,7 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
     private final Ticker ticker;
     private final SteadyClock clock;
     private final Consumer<Input> inputs;
+    private final Failures failures;
     /** Touched on {@link #thread} only. */
     private Optional<DeciderLoop> loop = Optional.empty();
 
@@ -48,12 +50,19 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
 
     private volatile boolean orchestrated;
 
-    DeciderThread(AgentConfig config, EtcdCaller etcd, Ticker ticker, InstantSource clock, Consumer<Input> inputs) {
+    DeciderThread(
+            AgentConfig config,
+            EtcdCaller etcd,
+            Ticker ticker,
+            InstantSource clock,
+            Consumer<Input> inputs,
+            Failures failures) {
         this.config = config;
         this.etcd = etcd;
         this.ticker = ticker;
         this.clock = new SteadyClock(clock, ticker);
         this.inputs = inputs;
+        this.failures = failures;
     }
 
     void reported(OwnView own) {
@@ -114,8 +123,8 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
             orchestrated = loop.filter(DeciderLoop::isOrchestrated).isPresent();
             // A report that came during the step has seen the previous value.
             deliver();
-        } catch (RuntimeException bug) {
-            LOG.error("internal error while deciding without an orchestrator", bug);
+        } catch (RuntimeException | Error bug) {
+            failures.warn("deciding without an orchestrator", bug);
             end();
         }
     }

@@ -39,7 +39,7 @@ final class Orders {
             case ToAgent.Perform perform -> perform(turn, channel, perform);
             case ToAgent.Cancel(var operation) -> {
                 Errands.cancel(turn, operation);
-                Archiving.cancel(turn, operation);
+                turn.sideFeature("the backup orders", () -> Archiving.cancel(turn, operation));
             }
             case ToAgent.Consider(var appeal) -> Failsafe.asked(turn, appeal);
             case ToAgent.Confirm(var appeal, var by) -> Failsafe.confirmed(turn, appeal, by);
@@ -202,7 +202,10 @@ final class Orders {
                     "the task is for epoch %s, but this agent is at epoch %s"
                             .formatted(perform.epoch(), turn.pledge.accepted()));
         } else if (Archiving.jobOf(perform).isPresent()) {
-            Archiving.order(turn, operation, Archiving.jobOf(perform).get());
+            turn.sideFeature(
+                    "the backup orders",
+                    () -> Archiving.order(
+                            turn, operation, Archiving.jobOf(perform).get()));
         } else if (!Errands.offer(turn, operation, perform.work())) {
             reject(
                     turn,

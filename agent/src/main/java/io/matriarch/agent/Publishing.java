@@ -20,6 +20,10 @@ record Publishing(Optional<ServerWork> done, int failures, long notBeforeNanos) 
 
     /** For a server that is what it is assigned to be. */
     static void pursue(Turn turn) {
+        turn.sideFeature("the record of discarded WAL", () -> publish(turn));
+    }
+
+    private static void publish(Turn turn) {
         var state = turn.server.storage().publishing();
         var timeline = turn.server.seen().timeline();
         if (timeline.isEmpty() || !turn.duty.isIdle() || turn.duty.side().isPresent()) {

@@ -4,6 +4,7 @@ import io.matriarch.agent.AgentState.Archive;
 import io.matriarch.agent.AgentState.Duty;
 import io.matriarch.agent.AgentState.Errand;
 import io.matriarch.agent.AgentState.Watch;
+import io.matriarch.agent.internal.shell.SideFeatureFailure;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -89,8 +91,10 @@ final class Turn {
     private long quietUntil;
     private int urgent;
     private final List<Action> actions = new ArrayList<>();
+    private final Set<String> skipped;
 
-    Turn(AgentState state, long now) {
+    Turn(AgentState state, long now, Set<String> skipped) {
+        this.skipped = skipped;
         this.now = now;
         config = state.config();
         pledge = state.pledge();
@@ -369,6 +373,18 @@ final class Turn {
         }
         obstacle = repair.why();
         return false;
+    }
+
+    /** Runs a part of the step that neither the lease, fencing nor the safety of commits depends on, unless this step skips it. */
+    void sideFeature(String name, Runnable part) {
+        if (skipped.contains(name)) {
+            return;
+        }
+        try {
+            part.run();
+        } catch (RuntimeException | Error bug) {
+            throw new SideFeatureFailure(name, bug);
+        }
     }
 
     long nextId() {

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.internal.shell.Failures;
 import io.matriarch.agent.logs.LogShipper;
-import io.matriarch.agent.postgres.Backrest;
+import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.ExtensionInstaller;
 import io.matriarch.agent.postgres.OsAccount;
-import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.sidecar.AddressKeeper;
 import io.matriarch.agent.sidecar.PoolerExporter;
@@ -16,12 +18,18 @@ import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.lease.EtcdAddressKey;
 import io.matriarch.lease.EtcdAdmission;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
@@ -31,6 +39,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -49,10 +58,30 @@ class AgentProcessTest {
     private final FakeLease lease = new FakeLease();
     private final FakeGuardian guardian = new FakeGuardian();
     private final CompletableFuture<SidecarKeeper> keeper = new CompletableFuture<>();
+    private Periphery periphery = Periphery.NONE;
     private volatile Consumer<AgentConfig> onStep = _ -> {};
 
     AgentProcessTest(@TempDir Path base) {
         this.base = base;
+    }
+
+    /** Its null makes the step throw that takes the result. */
+    @SuppressWarnings("NullAway")
+    private static final class BrokenBackups implements Backups {
+        @Override
+        public ArchiveReport look(ServerSettings settings, boolean leads) {
+            return null;
+        }
+
+        @Override
+        public Outcome restore(ServerSettings settings, OperationId id, Restoration to, Consumer<Progress> progress) {
+            return null;
+        }
+
+        @Override
+        public Outcome take(ServerSettings settings, BackupType type, Consumer<Progress> progress) {
+            return null;
+        }
     }
 
     private AgentConfig config(LeaseTimings timings) {
@@ -79,7 +108,7 @@ class AgentProcessTest {
                 some.binDirectory(),
                 some.etcdEndpoints(),
                 timings,
-                settings,
+                settings.withPeriphery(periphery),
                 some.members(),
                 some.postgresPassword(),
                 some.replicationPassword(),
@@ -108,7 +137,7 @@ class AgentProcessTest {
                     config(timings),
                     files,
                     server,
-                    new Backrest(Home.below(base, AgentWorld.SELF, List.of()), OsAccount.ofThisProcess(), ticker),
+                    new BrokenBackups(),
                     lease,
                     config -> onStep.accept(config),
                     guardian,
@@ -263,6 +292,18 @@ class AgentProcessTest {
             agent.channel.awaitReport(LIMIT, seen -> seen.toString().contains("internal error in the etcd settings"));
             Thread.ofVirtual().name("exporter").start(AgentProcessTest::bug);
             agent.channel.awaitReport(LIMIT, seen -> seen.toString().contains("the thread \"exporter\""));
+            awaitRenewals();
+        }
+        assertThat(server.kills).hasValue(0);
+    }
+
+    @Test
+    void reportsASideFeatureThatThrowsInsideAStepAndKeepsRenewing() throws Exception {
+        periphery = Periphery.NONE.withBackups(Optional.of(BackupSpec.LOCAL));
+        try (var agent = primary()) {
+            agent.channel.awaitReport(
+                    LIMIT,
+                    seen -> seen.toString().contains("internal error in the backup status (NullPointerException)"));
             awaitRenewals();
         }
         assertThat(server.kills).hasValue(0);

@@ -48,6 +48,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -480,7 +481,7 @@ final class AgentWorld {
         var step = AgentDecider.step(state, input, now);
         assertThat(step.actions())
                 .as("what comes of going through all there is")
-                .isEqualTo(AgentDecider.wholeStep(state, input, now).actions());
+                .isEqualTo(AgentDecider.wholeStep(state, input, now, Set.of()).actions());
         state = step.next();
         wakeAt = step.wakeAtNanos();
         actions.addAll(step.actions());
