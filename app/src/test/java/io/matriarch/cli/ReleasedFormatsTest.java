@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.AgentJson;
 import io.matriarch.agent.Pledge;
+import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.secret.SecretEncryption;
@@ -13,6 +14,7 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.report.FrozenPrimary;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.simulator.fault.PlanFile;
@@ -29,8 +31,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files that release 0.4.0 (commit a4d2961a) has written, which are never edited. The key and the passwords are those of a discarded lab. */
+/**
+ * Files that release 0.4.0 (commit a4d2961a) has written, which are never edited. The key and the passwords are those of a discarded lab.
+ * Format 5 has samples of its additions only.
+ */
 final class ReleasedFormatsTest {
 
     private static final Path FILES = Path.of("src/test/resources/released/format-4");
@@ -62,11 +69,12 @@ final class ReleasedFormatsTest {
                 .contains("14 records");
     }
 
-    @Test
-    void anAgentsMessagesAndStateFileLoseNothing() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"format-4", "format-5"})
+    void anAgentsMessagesAndStateFileLoseNothing(String format) throws IOException {
         var types = Map.<String, Class<?>>of(
                 "ToAgent", ToAgent.class, "AgentReport", AgentReport.class, "Pledge", Pledge.class);
-        assertThat(Files.readAllLines(FILES.resolve("agent.jsonl")))
+        assertThat(Files.readAllLines(FILES.resolveSibling(format).resolve("agent.jsonl")))
                 .isNotEmpty()
                 .allSatisfy(line -> {
                     var entry = JSON.readTree(line);
@@ -78,11 +86,30 @@ final class ReleasedFormatsTest {
                 });
     }
 
-    @Test
-    void aSimulatorPlanLosesNothing() throws IOException {
-        var file = FILES.resolve("plan.json");
+    @ParameterizedTest
+    @ValueSource(strings = {"format-4", "format-5"})
+    void aSimulatorPlanLosesNothing(String format) throws IOException {
+        var file = FILES.resolveSibling(format).resolve("plan.json");
         assertThat(PlanFile.write(((PlanReading.Read) PlanFile.load(file)).plan()))
                 .isEqualTo(Files.readString(file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"format-4", "format-5"})
+    void aWatchdogOrderLosesNothing(String format) throws IOException {
+        assertThat(Files.readAllLines(FILES.resolveSibling(format).resolve("watchdog.txt")))
+                .isNotEmpty()
+                .allSatisfy(
+                        line -> assertThat(Vigil.parse(line).map(Vigil::line)).contains(line));
+    }
+
+    @Test
+    void aFrozenPrimaryIsRecognizedInItsReport() throws IOException {
+        var line =
+                Files.readAllLines(FILES.resolveSibling("format-5/agent.jsonl")).getLast();
+        var report = AgentJson.read(JSON.readTree(line).get("value").toString(), AgentReport.class);
+
+        assertThat(FrozenPrimary.isShownBy(report.postgres())).isTrue();
     }
 
     /** Each value with its path. A later version may add others. */

@@ -3,6 +3,7 @@ package io.matriarch.persistence.serialization;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.spec.NamedSetting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +45,14 @@ class ReleasedEventsTest {
     Stream<DynamicTest> anEventOrSnapshotOfFormat4LosesNothing() throws IOException {
         var lines = Files.readAllLines(Path.of("src/test/resources/released/format-4.jsonl"));
         assertThat(String.join("", lines)).contains("cluster-state.v7", "\"upstream\"", "\"givenUp\"");
+        return roundTrips(lines);
+    }
+
+    /** Only what format 5 adds. */
+    @TestFactory
+    Stream<DynamicTest> anEventOrSnapshotOfFormat5LosesNothing() throws IOException {
+        var lines = Files.readAllLines(Path.of("src/test/resources/released/format-5.jsonl"));
+        assertThat(String.join("", lines)).contains(NamedSetting.FAILOVER_DELAY.key(), "\"failoverDelay\"");
         return roundTrips(lines);
     }
 
