@@ -169,7 +169,8 @@ final class Revocation implements FailoverRule {
         if (!said.isEnough() && agent.reportsFreeze()) {
             return wait("primary-frozen", agent.reasonToWait(), said.evidence());
         }
-        if (!said.isEnough()) {
+        var mayBeNewAgent = unhealthy.trouble() == Trouble.SILENT || unhealthy.trouble() == Trouble.ON_ITS_WAY;
+        if (!said.isEnough() || (mayBeNewAgent && !agent.reportsFreeze() && agent.isResuming())) {
             return wait(
                     "leader-unhealthy",
                     unhealthy.mayBeSlowness()

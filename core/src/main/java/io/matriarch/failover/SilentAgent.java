@@ -2,6 +2,7 @@ package io.matriarch.failover;
 
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.HostProbe;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Suspicion;
@@ -55,6 +56,23 @@ record SilentAgent(ClusterState state, Leadership leader, Observations seen, Tim
         return seen.attachedSince(state.instances().keySet())
                 .filter(since -> hasLasted(since, time))
                 .isPresent();
+    }
+
+    /**
+     * Whether agents have only just come back after a time without any, in which no WAL progress could be seen. The primary's has yet to query
+     * its server and to acquire the leader key.
+     */
+    boolean isResuming() {
+        var mayServe = primary()
+                .postgres()
+                .filter(server -> server.state() == ServerState.UNKNOWN || server.isWritable())
+                .isPresent();
+        return mayServe
+                && leader.epoch().equals(state.epoch())
+                && seen.attachedSince(state.instances().keySet())
+                        .filter(since -> since.isAfter(seen.startedAt().plus(timings.tolerance())))
+                        .filter(since -> !hasLasted(since, timings.tolerance()))
+                        .isPresent();
     }
 
     /** The last renewal was one TTL before the key expired. */

@@ -7,10 +7,14 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.agent.HostProbe.Result;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.internal.report.FrozenPrimary;
 import io.matriarch.testing.Scene;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SilentAgentTest {
 
@@ -85,6 +89,19 @@ class SilentAgentTest {
         scene.after(ofSeconds(100)).attached(2).attached(3);
         assertThat(probed(scene, 5, Result.ACCEPTED)).isEqualTo("leader-slow");
         assertThat(streaming(scene, 14)).isEqualTo("standby-still-receives");
+        assertThat(streaming(scene, 1)).isEqualTo("Revoke");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whenAllAgentsReturnThePrimarysHasTimeForItsServerAndTheLeaderKey(boolean hasSeenServer) {
+        var scene = aQuorumCluster();
+        var running = scene.seen().node(instance(1)).postgres().orElseThrow();
+        expired(scene.agentVanishes(1).agentVanishes(2).agentVanishes(3)).react();
+        scene.after(ofSeconds(100)).attached(1).attached(2).attached(3).after(ofSeconds(5));
+        scene.report(1, hasSeenServer ? running : PostgresReport.of(ServerState.UNKNOWN), Optional.empty());
+
+        assertThat(streaming(scene, 1)).isEqualTo("leader-unhealthy");
         assertThat(streaming(scene, 1)).isEqualTo("Revoke");
     }
 
