@@ -10,6 +10,7 @@ import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.time.Instant;
@@ -277,6 +278,13 @@ final class AsyncFailover implements FailoverRule {
                     Need.FENCE);
         }
         if (!fenced) {
+            if (mayHaveLostValidKey()) {
+                return wait(
+                        "etcd-emptied",
+                        "etcd has lost the cluster's keys: the primary may accept writes until its lease would have expired",
+                        evidence,
+                        Need.LEADER_KEY);
+            }
             var alive = new Fencing(state, leader, seen, timings, now).standbysStillServed();
             if (!alive.isEmpty()) {
                 return wait(
@@ -296,6 +304,13 @@ final class AsyncFailover implements FailoverRule {
         // Where its agent did not end PostgreSQL, that wrote on until it was killed.
         var silentSince = fencedAt.filter(seen.keySince()::isBefore).orElse(seen.keySince());
         return promoteBest(evidence, silentSince, "the primary is unreachable and its lease has expired");
+    }
+
+    /** The epoch stays in etcd when a lease expires. If that is gone too, the missing leader key proves nothing for one TTL. */
+    private boolean mayHaveLostValidKey() {
+        return seen.key() instanceof LeaderKey.Absent absent
+                && absent.epoch().equals(Epoch.NONE)
+                && now.isBefore(seen.keySince().plus(timings.lease().ttl()));
     }
 
     /** With any lag, because {@code failover --force} needs the fence too. So does a restore. */
