@@ -260,8 +260,17 @@ final class DeciderKey {
         // Once agents have decided, they go on doing so until the key is taken back. A journal that is outdated has to
         // find that out.
         return isUnexplained
+                || (isAhead(view, state) && isWanted(state, seen))
                 || unimported(state, sequence, view) > 0
                 || (view.entries() > 0 && continues(state, sequence, view) && !JournalGap.exists(state, seen));
+    }
+
+    /** A restored or new journal can import neither an agent's decisions nor a later epoch, so it has to acquire the key first. */
+    private static boolean isAhead(DeciderView view, ClusterState state) {
+        return view.agent().isPresent()
+                || view.state()
+                        .filter(theirs -> state.epoch().isBefore(theirs.epoch()))
+                        .isPresent();
     }
 
     /** Whether the actor may record and order anything now. Without etcd it may, since a primary then depends on it, unless agents are ahead. */
