@@ -8,12 +8,14 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.PasswordRotation;
 import io.matriarch.protocol.cluster.Rollout;
 import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
@@ -186,14 +188,15 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
         var isToBePromoted = upstream.isEmpty() && ledAsStandby(leader);
         var epoch =
                 needsNewEpoch(leader) || isToBePromoted ? highestEpoch(leader).next() : leader.epoch();
+        var highestEpoch = Collections.max(List.of(epoch, highestEpoch(leader)));
         return new ClusterAdopted(
                 leader.instance(),
                 epoch,
-                Collections.max(List.of(epoch, highestEpoch(leader))),
+                highestEpoch,
                 system,
                 timeline,
-                upstream.isPresent() ? Optional.empty() : spentTimeline(leader, system, timeline),
-                state.settings().rpoBytes() == 0 && upstream.isEmpty() ? standbys(leader) : StandbySet.NONE,
+                upstream.isPresent() ? Optional.empty() : spentTimeline(leader, highestEpoch.value(), system, timeline),
+                state.settings().rpoBytes() == 0 && upstream.isEmpty() ? nextStandbys(leader) : StandbySet.NONE,
                 replicas(leader.instance(), system, timeline),
                 upstream,
                 newer.map(NewerConfiguration::paused).orElse(state.paused()),
@@ -225,7 +228,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
     }
 
     /**
-     * A standby cluster whose leader accepts writes was promoted meanwhile. So was one of an old journal whose members have written since, even if
+     * A standby cluster whose leader accepts writes, or is about to, was promoted meanwhile. So was one of an old journal whose members have written since, even if
      * they are down now. Where an {@code apply} has just declared the upstream, those members keep what it lacks, unless their
      * primary is unreachable and so may still be writing.
      */
@@ -234,7 +237,13 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
         // Two sites that have changed places have a record of their direction.
         var isOldJournal =
                 state.leader().isPresent() && SiteRecord.of(state.settings()).generation() == 0;
+        var holdsKeyToWrite = report(leader)
+                .filter(report -> report.heldEpoch().isPresent())
+                .flatMap(FoundCluster::lastLeader)
+                .filter(LastLeader::writable)
+                .isPresent();
         return server.filter(PostgresReport::mayBeWritable).isPresent()
+                || holdsKeyToWrite
                 || ((isOldJournal || (state.leader().isEmpty() && server.isEmpty()))
                         && last.anyMatch(LastLeader::writable))
                 || (isOldJournal
@@ -261,10 +270,10 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
 
     /**
      * Every epoch that the journal does not know may have promoted a candidate that is unreachable now, and each takes at most one timeline
-     * number. A skipped number does no harm; one that is used twice does.
+     * number. So does an epoch that the adoption begins. A skipped number does no harm; one that is used twice does.
      */
-    private Optional<Timeline> spentTimeline(Claim leader, SystemIdentifier system, Timeline timeline) {
-        var highestEpoch = highestEpoch(leader).value();
+    private Optional<Timeline> spentTimeline(
+            Claim leader, long highestEpoch, SystemIdentifier system, Timeline timeline) {
         var known = state.leader().filter(_ -> state.system().equals(Optional.of(system)));
         var sinceJournal = known.map(
                         last -> state.spentTimeline().orElse(last.timeline()).value()
@@ -277,6 +286,21 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
         var reported = highestTimeline(system).orElse(timeline).value();
         var highest = Math.clamp(Math.max(sinceJournal, sinceLeader), reported, reported + MOST_SKIPPED_TIMELINES);
         return highest > timeline.value() ? Optional.of(new Timeline(highest)) : Optional.empty();
+    }
+
+    /** Without a set in etcd, commits wait as after a failover: for the reachable members, or else for the first that returns. */
+    private StandbySet nextStandbys(Claim leader) {
+        if (seen.standbysOf(leader.epoch()).isPresent()) {
+            return standbys(leader);
+        }
+        var others = state.instances().values().stream()
+                .filter(member -> member.spec().mayAcknowledge() && !member.id().equals(leader.instance()))
+                .map(InstanceState::id)
+                .toList();
+        var reachable = others.stream().filter(id -> report(id).isPresent()).toList();
+        return Zones.of(state)
+                .restrict(
+                        leader.instance(), reachable.isEmpty() ? state.quorumOf(others) : state.standbysOf(reachable));
     }
 
     StandbySet standbys(Claim leader) {
