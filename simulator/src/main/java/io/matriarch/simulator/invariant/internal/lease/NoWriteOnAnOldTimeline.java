@@ -1,5 +1,6 @@
 package io.matriarch.simulator.invariant.internal.lease;
 
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
@@ -17,6 +18,7 @@ import io.matriarch.simulator.invariant.internal.scene.Windows;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <em>arrived</em>. An answer that was on its way meanwhile breaks nothing. In the same way no server may acknowledge once another
  * has that became writable later, whatever number its timeline has: two servers that were promoted at the same time count alike.
  *
- * <p>Where an operator forces a standby to lead that was left behind, timelines are numbered anew from its own.
+ * <p>Where an operator forces a member to lead that was left behind, in a failover or an adoption, timelines are numbered anew from its own.
  *
  * <p>Async only: what a server acknowledges in a window that {@link Windows} admits, while another holds the leader key, is counted,
  * not held against it, nor against the holder. What one acknowledges that somebody has just promoted by hand is nobody's timeline.
@@ -91,11 +93,17 @@ public final class NoWriteOnAnOldTimeline implements Checker {
             }
         } else if (happening instanceof EventPersisted persisted
                 && persisted.event() instanceof FailoverStarted started) {
-            forced = started.evidence().stream()
-                            .anyMatch(fact -> fact instanceof Evidence.OrderedByOperator order && order.forced())
-                    ? started.to()
-                    : null;
+            forced = isForced(started.evidence()) ? started.to() : null;
+        } else if (happening instanceof EventPersisted persisted
+                && persisted.event() instanceof ClusterAdopted adopted
+                && isForced(adopted.evidence())
+                && adopted.timeline().value() < latest) {
+            forced = adopted.leader();
         }
+    }
+
+    private static boolean isForced(List<Evidence> evidence) {
+        return evidence.stream().anyMatch(fact -> fact instanceof Evidence.OrderedByOperator order && order.forced());
     }
 
     private void begins(InstanceId instance) {

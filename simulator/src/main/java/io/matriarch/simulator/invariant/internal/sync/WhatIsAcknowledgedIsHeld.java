@@ -56,8 +56,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WhatIsAcknowledgedIsHeld implements Checker {
 
-    private static final String SET_FORGOTTEN = "an adoption found no synchronous set in an emptied etcd";
-
     private final Scene scene;
     private final Disks disks;
     private final Rpo rpo;
@@ -70,10 +68,6 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
     /** The epochs for which the journal has had the empty set, with {@code pg_sync_strict: false}. */
     private final Set<Epoch> alone = new HashSet<>();
 
-    /** Whether etcd has lost {@link #record}. */
-    private boolean erased;
-
-    private boolean adoptedWithoutRecord;
     private boolean beginsAnew;
     private boolean patroniMayRun;
     private @Nullable StandbyRecord record;
@@ -152,7 +146,6 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
             }
             // NoLossWithoutConsent judges what becomes of the writes before.
             case EventPersisted _ when scene.beginsAnotherHistory(happening) -> last = null;
-            case Happening.FaultBegan began when began.fault().fault() instanceof Fault.KeysDeleted -> erased = true;
             case CeasedToBeWritable(var instance, var _) -> writable.remove(instance);
             case WorkEnded(var instance, ServerWork.Count count, WorkResult.Counted(Outcome.Done _, var _)) ->
                 told.put(instance, new ArrayList<>(List.of(count)));
@@ -164,7 +157,7 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
         switch (event) {
             case BootstrapStarted _ -> beginAnew();
             case ClusterAdopted adopted when adopted.upstream().isPresent() -> beginAnew();
-            case ClusterAdopted _ -> adoptedWithoutRecord = erased;
+            case ClusterAdopted adopted when isForced(adopted.evidence()) && lacks(adopted.leader()) -> last = null;
             // The other site has the commits now. NoLossWithoutConsent judges the next primary of this one.
             case SiteRoleChanged changed when changed.record().role() == SiteRole.STANDBY -> last = null;
             default -> {}
@@ -210,8 +203,11 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
         if (started.restored().isPresent()) {
             return true;
         }
-        return !TheMostAdvancedOfThePledgedLeads.judges(started)
-                && started.evidence().stream().anyMatch(e -> e instanceof Evidence.OrderedByOperator o && o.forced());
+        return !TheMostAdvancedOfThePledgedLeads.judges(started) && isForced(started.evidence());
+    }
+
+    private static boolean isForced(List<Evidence> evidence) {
+        return evidence.stream().anyMatch(e -> e instanceof Evidence.OrderedByOperator o && o.forced());
     }
 
     /** WAL is a sequence: who has the last has the others. */
@@ -271,18 +267,12 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
                 && !before.current().isEmpty()
                 && !scene.isForced(next.epoch())
                 && !alone.contains(next.epoch())) {
-            if (adoptedWithoutRecord) {
-                verdicts.excused(Invariant.LOSS_WITHIN_RPO, SET_FORGOTTEN);
-            } else {
-                verdicts.violated(
-                        Invariant.LOSS_WITHIN_RPO,
-                        atNanos,
-                        "the synchronous standby set of epoch %s becomes empty".formatted(next.epoch()));
-            }
+            verdicts.violated(
+                    Invariant.LOSS_WITHIN_RPO,
+                    atNanos,
+                    "the synchronous standby set of epoch %s becomes empty".formatted(next.epoch()));
         }
         beginsAnew = false;
-        erased = false;
-        adoptedWithoutRecord = false;
         scene.holder().ifPresent(leader -> judgeCounts(atNanos, leader));
         judge(atNanos, "was acknowledged");
     }

@@ -6,6 +6,7 @@ import static io.matriarch.simulator.invariant.Story.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
@@ -42,6 +43,28 @@ class NoWriteOnAnOldTimelineTest {
                 .keeps(RULE);
         leftBehindLeads(new Evidence.OrderedByOperator(false, Story.begin().now()))
                 .violates(RULE, "on timeline 2 after a write on timeline 3");
+    }
+
+    @Test
+    void onlyAForcedAdoptionMayContinueAnOldTimeline() {
+        oldPrimaryWritesAfterAdoptionOf(A, true).keeps(RULE);
+        oldPrimaryWritesAfterAdoptionOf(A, false).violates(RULE, "on timeline 1 after a write on timeline 2");
+        oldPrimaryWritesAfterAdoptionOf(C, true).violates(RULE, "on timeline 1 after a write on timeline 2");
+    }
+
+    @Test
+    void aForcedAdoptionAllowsNoSecondWriter() {
+        oldPrimaryWritesAfterAdoptionOf(A, true).at(32).acknowledges(B, 2, 300).violates(RULE, "another server");
+    }
+
+    private static Story oldPrimaryWritesAfterAdoptionOf(InstanceId leader, boolean forced) {
+        var story = afterAFailover().at(30).losesKey(B);
+        return story.adopts(leader, false, new Evidence.OrderedByOperator(forced, story.now()))
+                .pledges(A, 102)
+                .takesKey(A, 102)
+                .becomesWritable(A, 1, 1, 0)
+                .at(31)
+                .acknowledges(A, 1, 150);
     }
 
     private static Story leftBehindLeads(Evidence ordered) {

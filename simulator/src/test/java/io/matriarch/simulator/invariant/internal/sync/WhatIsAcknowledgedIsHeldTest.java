@@ -3,7 +3,6 @@ package io.matriarch.simulator.invariant.internal.sync;
 import static io.matriarch.simulator.invariant.Story.A;
 import static io.matriarch.simulator.invariant.Story.B;
 import static io.matriarch.simulator.invariant.Story.C;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.cluster.StandbyRecord;
@@ -149,18 +148,14 @@ class WhatIsAcknowledgedIsHeldTest {
     }
 
     @Test
-    void anEmptySetIsExemptOnlyAfterAnAdoptionWithAnEmptiedEtcd() {
+    void neitherAnAdoptionNorAnEmptiedEtcdExcusesAnEmptySet() {
         var empty = recorded(StandbyRecord.settled(new Epoch(1), StandbySet.NONE));
         counting(BOTH).adopts(A, false).happens(empty).violates(RULE, "becomes empty");
         counting(BOTH).begins(new Fault.KeysDeleted()).happens(empty).violates(RULE, "becomes empty");
 
-        var story = counting(BOTH)
+        counting(BOTH)
                 .begins(new Fault.KeysDeleted())
                 .adopts(A, false)
-                .happens(empty)
-                .keeps(RULE);
-        assertThat(story.checkers().excused()).hasSize(1);
-        story.happens(recorded(StandbyRecord.settled(new Epoch(1), BOTH)))
                 .happens(empty)
                 .violates(RULE, "becomes empty");
     }
@@ -175,6 +170,20 @@ class WhatIsAcknowledgedIsHeldTest {
                 .has(B, 400)
                 .acknowledges(A, 1, 500)
                 .violates(RULE, "is missing on enough standbys");
+    }
+
+    @Test
+    void anAdoptionGivesUpACommitOnlyByForceAndIfItsLeaderLacksIt() {
+        onlyBIsSynchronousAfterAdoptingC(true, 400).keeps(RULE);
+        onlyBIsSynchronousAfterAdoptingC(false, 400).violates(RULE, "is missing on enough standbys");
+        onlyBIsSynchronousAfterAdoptingC(true, 500).violates(RULE, "is missing on enough standbys");
+    }
+
+    private static Story onlyBIsSynchronousAfterAdoptingC(boolean forced, long endOfC) {
+        var story = counting(BOTH).has(B, 400).has(C, 500).acknowledges(A, 1, 500);
+        return story.has(C, endOfC)
+                .adopts(C, false, new Evidence.OrderedByOperator(forced, story.now()))
+                .happens(recorded(StandbyRecord.settled(new Epoch(102), ONLY_B)));
     }
 
     @Test
