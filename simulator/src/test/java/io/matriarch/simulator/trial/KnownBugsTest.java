@@ -67,7 +67,6 @@ class KnownBugsTest {
             // The hosts stay away for 150 s, so the wait ends without them.
             case "standbys-lost-in-a-release" ->
                 assertThat(run.longestOutageSeconds()).isBetween(61L, 90L);
-            case "adoption-finds-no-synchronous-set" -> assertExemption(run, "an adoption found no synchronous set");
             case "reinit-of-a-standby-leader" -> assertExemption(run, "reconnected by itself after a reinit");
             default -> throw new AssertionError("add a case that checks the bug of " + name);
         }
