@@ -88,6 +88,12 @@ final class DeciderMutants {
                         Invariant.OUTAGE_WITHIN_RTO,
                         alwaysReturn("cluster.DeciderKey#isWanted", TRUE)),
                 mutant(
+                        "decides-beside-an-agent",
+                        "an orchestrator with an empty journal decides while an agent holds the decider key",
+                        new Exposure.Kept("empty-journal-meets-a-deciding-agent"),
+                        Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
+                        alwaysReturn("cluster.DeciderKey#isAhead", Constants.FALSE)),
+                mutant(
                         "own-change-not-aborted",
                         "a leader change that lost its transaction in etcd is never aborted in the journal",
                         inQuorumMode(strike(1, 1, 44, new Fault.OrchestratorsCutFromEtcd())

@@ -2,15 +2,19 @@ package io.matriarch.simulator.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
+import io.matriarch.protocol.event.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverRefused;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.RevocationAbandoned;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.corpus.Corpus;
 import io.matriarch.simulator.invariant.Exemption;
 import org.junit.jupiter.api.Test;
@@ -68,6 +72,53 @@ class FailoverRegressionsTest {
                 .satisfies(aborted -> assertThat(run.events(FailoverCompleted.class))
                         .extracting(FailoverCompleted::epoch)
                         .containsExactly(aborted.epoch()));
+    }
+
+    @Test
+    void anEmptiedEtcdCausesNoSecondWriter() {
+        var run = run("etcd-emptied-while-the-primary-is-cut-off");
+
+        assertThat(run.events(FailoverDeferred.class))
+                .extracting(FailoverDeferred::code)
+                .contains("etcd-emptied");
+        assertThat(run.events(FailoverCompleted.class)).isNotEmpty();
+        assertThat(run.result().coverage().keySet())
+                .noneMatch(counted -> counted.startsWith(TrialResult.EXCUSED + "1 "));
+    }
+
+    @Test
+    void anAdoptionChoosesSynchronousStandbysIfEtcdHasNone() {
+        assertThat(run("adoption-finds-no-synchronous-set").events(ClusterAdopted.class))
+                .extracting(adopted -> adopted.standbys().toString())
+                .containsExactly("any 1 of pg-a-2, pg-a-3");
+    }
+
+    @Test
+    void anAdoptionDoesNotDemoteACandidateOfTheAgents() {
+        var adopted =
+                run("adoption-meets-a-promotion").events(ClusterAdopted.class).getFirst();
+
+        assertThat(adopted.leader()).hasToString("pg-a-2");
+        assertThat(adopted.timeline().value()).as("the promotion has not ended").isEqualTo(1);
+        assertThat(adopted.upstream()).isEmpty();
+    }
+
+    @Test
+    void anAdoptedStandbyLeaderSkipsTheTimelinesOfOtherMembers() {
+        var adopted = run("adopted-standby-leader-needs-a-new-timeline")
+                .events(ClusterAdopted.class)
+                .getLast();
+
+        assertThat(adopted.timeline()).isEqualTo(new Timeline(1));
+        assertThat(adopted.spentTimeline()).contains(new Timeline(3));
+    }
+
+    @Test
+    void aRestoredJournalStartsNoFailoverBesideASwitchoverInEtcd() {
+        var run = run("restored-journal-lacks-a-switchover");
+
+        assertThat(run.events(SwitchoverStarted.class)).hasSize(1);
+        assertThat(run.events(FailoverStarted.class)).isEmpty();
     }
 
     @Test

@@ -18,7 +18,8 @@ record PlanRun(TrialResult result, List<ClusterEvent> journal) {
         try (var trial = new Trial(AkkaRuntime.create())) {
             var result = trial.run(
                     settings, plan.plan(), plan.seed().orElseThrow(), History.Precision.MOMENTS, (_, happening) -> {
-                        if (happening instanceof Happening.EventPersisted persisted) {
+                        var own = happening instanceof Happening.AtSite at ? at.happening() : happening;
+                        if (own instanceof Happening.EventPersisted persisted) {
                             journal.add(persisted.event());
                         }
                     });
