@@ -169,8 +169,7 @@ final class Revocation implements FailoverRule {
         if (!said.isEnough() && agent.reportsFreeze()) {
             return wait("primary-frozen", agent.reasonToWait(), said.evidence());
         }
-        var mayBeNewAgent = unhealthy.trouble() == Trouble.SILENT || unhealthy.trouble() == Trouble.ON_ITS_WAY;
-        if (!said.isEnough() || (mayBeNewAgent && !agent.reportsFreeze() && agent.isResuming())) {
+        if (!said.isEnough() || (unhealthy.trouble() == Trouble.SILENT && agent.isResuming())) {
             return wait(
                     "leader-unhealthy",
                     unhealthy.mayBeSlowness()
@@ -293,7 +292,8 @@ final class Revocation implements FailoverRule {
         var suspected = state.suspicion().map(Suspicion::since).orElse(now);
         var attached = seen.node(leader.instance()).contact().since();
         var since = attached.isAfter(suspected) ? attached : suspected;
-        if (!now.isBefore(since.plus(UNWELL))) {
+        var lacksOnlyKey = unhealthy.trouble() == Trouble.ON_ITS_WAY && agent.reportsWritable();
+        if (!now.isBefore(since.plus(lacksOnlyKey ? timings.tolerance() : UNWELL))) {
             return Testimony.CERTAIN;
         }
         return unhealthy.trouble() == Trouble.DESERTED ? Testimony.DOUBT : Testimony.NOTHING;

@@ -2,7 +2,7 @@ package io.matriarch.failover;
 
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.HostProbe;
-import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Suspicion;
@@ -58,16 +58,15 @@ record SilentAgent(ClusterState state, Leadership leader, Observations seen, Tim
                 .isPresent();
     }
 
-    /**
-     * Whether agents have only just come back after a time without any, in which no WAL progress could be seen. The primary's has yet to query
-     * its server and to acquire the leader key.
-     */
+    /** Whether the server runs as primary, and no failover has detached its standbys. */
+    boolean reportsWritable() {
+        return leader.epoch().equals(state.epoch())
+                && primary().postgres().filter(PostgresReport::isWritable).isPresent();
+    }
+
+    /** Whether agents have only just come back after a time without any, in which no WAL progress could be seen. */
     boolean isResuming() {
-        var mayServe = primary()
-                .postgres()
-                .filter(server -> server.state() == ServerState.UNKNOWN || server.isWritable())
-                .isPresent();
-        return mayServe
+        return !reportsFreeze()
                 && leader.epoch().equals(state.epoch())
                 && seen.attachedSince(state.instances().keySet())
                         .filter(since -> since.isAfter(seen.startedAt().plus(timings.tolerance())))

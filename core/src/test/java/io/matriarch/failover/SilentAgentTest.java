@@ -106,6 +106,17 @@ class SilentAgentTest {
     }
 
     @Test
+    void aNewAgentOfARunningPrimaryHasTimeForTheLeaderKey() {
+        var scene = aQuorumCluster();
+        var running = scene.seen().node(instance(1)).postgres().orElseThrow();
+        expired(scene.agentVanishes(1)).react();
+        scene.attached(1).after(ofSeconds(5)).report(1, running, Optional.empty());
+
+        assertThat(streaming(scene, 1)).isEqualTo("leader-unhealthy");
+        assertThat(streaming(scene, 1)).isEqualTo("Revoke");
+    }
+
+    @Test
     void theAgentOfARemovedMemberDoesNotCount() {
         var scene = expired(
                 aQuorumCluster().attached(4).agentVanishes(1).agentVanishes(2).agentVanishes(3));
