@@ -52,7 +52,7 @@ public final class NoLossWithoutConsent implements Checker {
     private boolean failedOver;
 
     /** Until the restored server is writable, its predecessor can still acknowledge its first write. */
-    private boolean restoring;
+    private Optional<InstanceId> restoring = Optional.empty();
 
     public NoLossWithoutConsent(Scene scene, Disks disks, Rpo rpo, Verdicts verdicts) {
         this.scene = scene;
@@ -77,9 +77,9 @@ public final class NoLossWithoutConsent implements Checker {
             }
             case Happening.BecameWritable became -> {
                 unchecked.add(became.instance());
-                if (restoring) {
+                if (restoring.equals(Optional.of(became.instance()))) {
                     givenUpFromNanos = 0;
-                    restoring = false;
+                    restoring = Optional.empty();
                 }
                 failedOver |= !scene.isUnderAgent(became.instance());
             }
@@ -126,7 +126,7 @@ public final class NoLossWithoutConsent implements Checker {
 
     private void onEvent(long atNanos, ClusterEvent event) {
         switch (event) {
-            case FailoverStarted started when started.restored().isPresent() -> restoring = true;
+            case FailoverStarted started when started.restored().isPresent() -> restoring = Optional.of(started.to());
             case FailoverStarted started when isForced(started) -> givenUpFromNanos = 0;
             // A release leaves out its primary.
             case HandoverProgressed next
