@@ -10,7 +10,6 @@ import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
-import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.time.Instant;
@@ -306,10 +305,8 @@ final class AsyncFailover implements FailoverRule {
         return promoteBest(evidence, silentSince, "the primary is unreachable and its lease has expired");
     }
 
-    /** The epoch stays in etcd when a lease expires. If that is gone too, the missing leader key proves nothing for one TTL. */
     private boolean mayHaveLostValidKey() {
-        return seen.key() instanceof LeaderKey.Absent absent
-                && absent.epoch().equals(Epoch.NONE)
+        return LossBound.isEtcdEmptied(seen)
                 && now.isBefore(seen.keySince().plus(timings.lease().ttl()));
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.failover;
 
+import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -8,6 +9,7 @@ import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.PossibleLoss;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import java.util.Optional;
@@ -70,6 +72,7 @@ public final class LossBound {
         }
         if (state.isQuorum()
                 || isOnRecord(leader, seen)
+                || isEtcdEmptied(seen)
                 || seen.node(candidate).storage().kept().isPresent()) {
             return new PossibleLoss(lagBytes, Optional.empty());
         }
@@ -80,6 +83,11 @@ public final class LossBound {
                 .reduce(has, Lsn::max);
         var unreported = best.bytesAheadOf(has) + state.settings().rpoBytes();
         return new PossibleLoss(lagBytes, Optional.of(Math.max(lagBytes, unreported)));
+    }
+
+    /** The epoch stays in etcd when a lease expires. If that is gone, a valid leader key and a record of lag may have gone with it. */
+    static boolean isEtcdEmptied(Observations seen) {
+        return seen.key() instanceof LeaderKey.Absent absent && absent.epoch().equals(Epoch.NONE);
     }
 
     private static boolean isOnRecord(Leadership leader, Observations seen) {

@@ -295,8 +295,11 @@ public final class Scene {
     }
 
     public Scene leaseRunsOut() {
-        seen = seen.keySeen(
-                new LeaderKey.Absent(seen.recordedEpoch(), 8, seen.key().standbys()), now);
+        // etcd still has the epoch that a new orchestrator has not seen yet.
+        var recorded = seen.recordedEpoch().equals(Epoch.NONE)
+                ? state.leader().map(Leadership::epoch).orElse(Epoch.NONE)
+                : seen.recordedEpoch();
+        seen = seen.keySeen(new LeaderKey.Absent(recorded, 8, seen.key().standbys()), now);
         return this;
     }
 

@@ -81,6 +81,9 @@ class FailoverRegressionsTest {
         assertThat(run.events(FailoverDeferred.class))
                 .extracting(FailoverDeferred::code)
                 .contains("etcd-emptied");
+        assertThat(run.events(FailoverStarted.class))
+                .flatMap(started -> started.possibleLoss().stream().toList())
+                .anyMatch(loss -> loss.atMostBytes().isEmpty());
         assertThat(run.events(FailoverCompleted.class)).isNotEmpty();
         assertThat(run.result().coverage().keySet())
                 .noneMatch(counted -> counted.startsWith(TrialResult.EXCUSED + "1 "));
