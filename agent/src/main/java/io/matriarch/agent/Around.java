@@ -15,6 +15,7 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.internal.site.SitePair;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -85,11 +86,12 @@ record Around(
                         address::withdraw);
     }
 
-    /** A slow or frozen primary keeps its claim to the address, because only etcd could grant another. */
+    /** A slow or frozen primary keeps its claim to the address, because only etcd could grant another. Another site may have the address by then. */
     static Optional<Epoch> remainsPrimaryOf(AgentState state) {
         return state.server()
                 .deadline()
                 .primaryOf()
+                .filter(_ -> !SitePair.isIn(state.config().settings()))
                 .filter(epoch ->
                         state.pledge().isToLead() && epoch.equals(state.pledge().accepted()));
     }
