@@ -196,7 +196,9 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
                 system,
                 timeline,
                 upstream.isPresent() ? Optional.empty() : spentTimeline(leader, highestEpoch.value(), system, timeline),
-                state.settings().rpoBytes() == 0 && upstream.isEmpty() ? nextStandbys(leader) : StandbySet.NONE,
+                state.settings().rpoBytes() == 0 && upstream.isEmpty()
+                        ? nextStandbys(leader, system, timeline)
+                        : StandbySet.NONE,
                 replicas(leader.instance(), system, timeline),
                 upstream,
                 newer.map(NewerConfiguration::paused).orElse(state.paused()),
@@ -288,8 +290,8 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
         return highest > timeline.value() ? Optional.of(new Timeline(highest)) : Optional.empty();
     }
 
-    /** Without a set in etcd, commits wait as after a failover: for the reachable members, or else for the first that returns. */
-    private StandbySet nextStandbys(Claim leader) {
+    /** Without a set in etcd, commits wait as after a failover: for the standbys on its timeline, else the reachable members, else all. */
+    private StandbySet nextStandbys(Claim leader, SystemIdentifier system, Timeline timeline) {
         if (seen.standbysOf(leader.epoch()).isPresent()) {
             return standbys(leader);
         }
@@ -297,7 +299,12 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
                 .filter(member -> member.spec().mayAcknowledge() && !member.id().equals(leader.instance()))
                 .map(InstanceState::id)
                 .toList();
-        var reachable = others.stream().filter(id -> report(id).isPresent()).toList();
+        var running = others.stream()
+                .filter(replicas(leader.instance(), system, timeline)::contains)
+                .toList();
+        var reachable = running.isEmpty()
+                ? others.stream().filter(id -> report(id).isPresent()).toList()
+                : running;
         return Zones.of(state)
                 .restrict(
                         leader.instance(), reachable.isEmpty() ? state.quorumOf(others) : state.standbysOf(reachable));
