@@ -1,12 +1,14 @@
 package io.matriarch.cluster;
 
 import io.matriarch.failover.Observations;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Appeal;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.report.FrozenPrimary;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -72,9 +74,19 @@ final class Appeals {
             others(appeal).stream()
                     .filter(other -> told(other).filter(appeal::isOfRow).isPresent())
                     .forEach(other -> messages.put(other, new ToAgent.Consider(appeal)));
-        } else if (isOfTheLeader(appeal)) {
+        } else if (isOfTheLeader(appeal) && !isAboutToBeReplaced(appeal.leader())) {
             ask(appeal);
         }
+    }
+
+    /** A frozen primary may be able to send but not to receive. New promises to it would then delay its failover beyond {@code pg_rto}. */
+    private boolean isAboutToBeReplaced(InstanceId primary) {
+        return !state.paused()
+                && seen.key() instanceof LeaderKey.Absent
+                && seen.node(primary)
+                        .postgres()
+                        .filter(FrozenPrimary::isShownBy)
+                        .isPresent();
     }
 
     private boolean isOfTheLeader(Appeal appeal) {
