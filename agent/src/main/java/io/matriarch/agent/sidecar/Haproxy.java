@@ -221,6 +221,8 @@ final class Haproxy {
                 "retries 3",
                 // Nothing ends a session that is still being connected to a lost primary before this does.
                 "timeout connect %dms".formatted(checkInterval().toMillis()),
+                // It would default to that.
+                "timeout queue 5s",
                 // PostgreSQL has no such limit, and HAProxy takes no longer one.
                 "timeout client 24d",
                 "timeout server 24d",
@@ -276,7 +278,7 @@ final class Haproxy {
 
     private void service(ServiceSpec service) {
         var config = situation.config();
-        var staysOn = isPooled(service);
+        var staysOn = isPooled(situation, service);
         section(
                 "listen " + name(situation, service),
                 "bind " + endpoint(service.address().orElse(config.address().value()), service.port())
@@ -386,7 +388,7 @@ final class Haproxy {
 
     /** Whether a cancel request, which is a connection of its own, could be sent to another member than its session. */
     private boolean hasSessionsOnSeveralMembers(ServiceSpec service) {
-        return isPooled(service)
+        return isPooled(situation, service)
                 || (service.destinationPort() == situation.config().settings().port()
                         && !ServiceMembers.ASKS_WHO_LEADS.contains(service.check()));
     }
@@ -402,7 +404,7 @@ final class Haproxy {
     }
 
     /** Whether it ends at poolers: whoever is connected to one may stay while its server is away. */
-    private boolean isPooled(ServiceSpec service) {
+    static boolean isPooled(Situation situation, ServiceSpec service) {
         return situation
                 .config()
                 .settings()
@@ -413,7 +415,7 @@ final class Haproxy {
     }
 
     private String check(ServiceSpec service) {
-        if (!isPooled(service)) {
+        if (!isPooled(situation, service)) {
             return service.check();
         }
         return leaderPort(situation, service).isPresent()

@@ -28,6 +28,7 @@ record RoutingRules(
 
     private static final int STATUS_COLUMN = 17;
     private static final int CHECK_COLUMN = 36;
+    private static final int CODE_COLUMN = 37;
 
     /**
      * A row of {@code show stat}.
@@ -70,8 +71,8 @@ record RoutingRules(
     static List<Server> parse(Situation situation, String statistics) {
         var rows = statistics
                 .lines()
-                .map(line -> line.split(",", CHECK_COLUMN + 2))
-                .filter(row -> row.length > CHECK_COLUMN)
+                .map(line -> line.split(",", CODE_COLUMN + 2))
+                .filter(row -> row.length > CODE_COLUMN)
                 .toList();
         var servers = new ArrayList<Server>();
         for (var service : Haproxy.services(situation)) {
@@ -86,10 +87,16 @@ record RoutingRules(
                                 member.instance(),
                                 new InetSocketAddress(member.address().value(), Haproxy.port(situation, service)),
                                 row[STATUS_COLUMN],
-                                row[CHECK_COLUMN].replace("* ", ""))));
+                                check(situation, service, row))));
             }
         }
         return servers;
+    }
+
+    /** HAProxy takes a pooler's 404 for a failure if its server is marked down already, as after a silence of its agent. */
+    private static String check(Situation situation, ServiceSpec service, String[] row) {
+        var check = row[CHECK_COLUMN].replace("* ", "");
+        return check.equals("L7STS") && row[CODE_COLUMN].equals("404") && Haproxy.isPooled(situation, service) ? "L7OKC" : check;
     }
 
     /** Whether a change of primary ends its sessions, whatever the checks say. */

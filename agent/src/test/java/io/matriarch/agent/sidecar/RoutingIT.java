@@ -78,15 +78,7 @@ class RoutingIT {
     @BeforeEach
     void start() throws IOException {
         for (var member : List.of(1, 2)) {
-            var agent =
-                    HttpServer.create(address(member, ClusterSettings.defaults().restPort()), 0);
-            agent.createContext("/", exchange -> {
-                exchange.sendResponseHeaders(statuses.get(member - 1), namedPrimary.length());
-                exchange.getResponseBody().write(namedPrimary.getBytes(StandardCharsets.US_ASCII));
-                exchange.close();
-            });
-            agent.start();
-            agents.add(agent);
+            agents.add(startAgent(member));
             listen(member, POOLER);
             listen(member, POOLER + 1);
         }
@@ -179,6 +171,11 @@ class RoutingIT {
         agents.getFirst().stop(0);
         await(1, Server::hasSilentAgent);
         pass(30);
+        assertThat(answers(sessions)).containsExactly(1, 1, CLOSED);
+
+        agents.set(0, startAgent(1));
+        await(1, server -> server.check().startsWith("L7"));
+        pass(30);
 
         assertThat(answers(sessions)).containsExactly(1, 1, CLOSED);
     }
@@ -260,6 +257,17 @@ class RoutingIT {
             consider(doubt);
             assertThat(answers(connect())).containsOnly(CLOSED);
         }
+    }
+
+    private HttpServer startAgent(int member) throws IOException {
+        var agent = HttpServer.create(address(member, ClusterSettings.defaults().restPort()), 0);
+        agent.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(statuses.get(member - 1), namedPrimary.length());
+            exchange.getResponseBody().write(namedPrimary.getBytes(StandardCharsets.US_ASCII));
+            exchange.close();
+        });
+        agent.start();
+        return agent;
     }
 
     private void consider(Situation situation) throws IOException {
