@@ -122,22 +122,13 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
     /** Takes the address away, if it is there. */
     Optional<String> drop() {
         return findInterface()
-                .filter(this::isOn)
+                .filter(this::mayBeOn)
                 .flatMap(device -> complaint(run("ip", "address", "del", spec.withPrefix(), "dev", device)));
     }
 
-    private boolean isOn(String device) {
-        return run(
-                                "ip",
-                                "-o",
-                                "address",
-                                "show",
-                                "dev",
-                                device,
-                                "to",
-                                spec.address().value())
-                        instanceof Ran.Exited seen
-                && !seen.output().isBlank();
+    private boolean mayBeOn(String device) {
+        var ran = run("ip", "-o", "address", "show", "dev", device, "to", spec.address().value());
+        return ran instanceof Ran.TimedOut || (ran instanceof Ran.Exited seen && !seen.output().isBlank());
     }
 
     private Optional<String> findInterface() {

@@ -1,0 +1,23 @@
+package io.matriarch.agent.sidecar;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.spec.VirtualAddressSpec;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class HostAddressTest {
+
+    @Test
+    void aCheckThatTimesOutDoesNotCountAsARemoval() {
+        var slowCheck = "case \"$*\" in *show*) exec sleep 60 ;; *) echo cannot delete >&2; exit 2 ;; esac";
+        var address = new HostAddress(
+                List.of("sh", "-c", slowCheck),
+                new VirtualAddressSpec(new NodeAddress("127.7.9.2"), 8, Optional.of("lo")),
+                new NodeAddress("127.7.9.1"));
+
+        assertThat(address.drop()).hasValueSatisfying(why -> assertThat(why).contains("cannot delete"));
+    }
+}
