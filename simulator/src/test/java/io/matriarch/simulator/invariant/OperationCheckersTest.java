@@ -40,6 +40,8 @@ class OperationCheckersTest {
     private static final InstanceId ONE = InstanceId.parse("pg-sim-1");
     private static final InstanceId TWO = InstanceId.parse("pg-sim-2");
     private static final Timeline FIRST = new Timeline(1);
+    private static final Restoration RESTORED =
+            new Restoration(new RecoveryTarget.EndOfWal(), Optional.empty(), Optional.empty(), false);
 
     private final List<Violation> violations = new ArrayList<>();
     private final Verdicts verdicts = new Verdicts(violations::add);
@@ -90,28 +92,8 @@ class OperationCheckersTest {
 
     @Test
     void aRestoreCoversTheRestoredPrimaryAndNoOther() {
-        var now = Instant.EPOCH;
-        var restored = new Restoration(new RecoveryTarget.EndOfWal(), Optional.empty(), Optional.empty(), false);
-        var restore = new FailoverStarted(
-                new OperationId("op"),
-                new Epoch(2),
-                Optional.of(ONE),
-                TWO,
-                "restore",
-                now,
-                now,
-                List.of(),
-                List.of(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(restored),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                now);
         commits.on(1, writable(ONE));
-        commits.on(1, new Happening.EventPersisted("cluster|pg-sim", 1, "writer", restore));
+        startsFailover(Optional.of(RESTORED));
         commits.on(1, new Happening.WriteAcknowledged(1, ONE, FIRST, new Lsn(100), 0));
         losesAll(true);
 
@@ -183,6 +165,38 @@ class OperationCheckersTest {
     }
 
     /** The next primary has no earlier commit, which is either a counted exemption or a violation. */
+    @Test
+    void aRestoreThatWasAbortedCoversNoLaterFailover() {
+        leads(ONE);
+        commits.on(1, new Happening.WriteAcknowledged(1, ONE, FIRST, new Lsn(5 << 20), 0));
+        startsFailover(Optional.of(RESTORED));
+        startsFailover(Optional.empty());
+        losesAll(false);
+    }
+
+    private void startsFailover(Optional<Restoration> restored) {
+        var now = Instant.EPOCH;
+        var started = new FailoverStarted(
+                new OperationId("op"),
+                new Epoch(2),
+                Optional.of(ONE),
+                TWO,
+                "test",
+                now,
+                now,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                restored,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                now);
+        commits.on(1, new Happening.EventPersisted("cluster|pg-sim", 1, "writer", started));
+    }
+
     private void losesAll(boolean consented) {
         leads(TWO);
         assertThat(violations).hasSize(consented ? 0 : 1);

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.invariant.internal.wal;
 
+import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterAdopted;
@@ -125,6 +126,10 @@ public final class NoLossWithoutConsent implements Checker {
     }
 
     private void onEvent(long atNanos, ClusterEvent event) {
+        if (event instanceof FailoverStarted || event instanceof SwitchoverStarted) {
+            // The restore was aborted. Its target may have acquired the leader key before that.
+            restoring = restoring.filter(target -> scene.holder().equals(Optional.of(target)));
+        }
         switch (event) {
             case FailoverStarted started when started.restored().isPresent() -> restoring = Optional.of(started.to());
             case FailoverStarted started when isForced(started) -> givenUpFromNanos = 0;
