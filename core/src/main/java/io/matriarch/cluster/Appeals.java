@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.failover.LossBound;
 import io.matriarch.failover.Observations;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
@@ -86,7 +87,12 @@ final class Appeals {
                 && seen.node(primary)
                         .postgres()
                         .filter(FrozenPrimary::isShownBy)
-                        .isPresent();
+                        .isPresent()
+                && state.instances().values().stream()
+                        .anyMatch(member ->
+                                !member.id().equals(primary) && member.spec().mayLead())
+                && LossBound.objection(state, state.leader().orElseThrow(), seen)
+                        .isEmpty();
     }
 
     private boolean isOfTheLeader(Appeal appeal) {

@@ -8,9 +8,11 @@ import io.matriarch.protocol.agent.Appeal;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.report.FrozenPrimary;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +75,19 @@ class AppealsTest {
                 .isEmpty();
         assertThat(told(aCluster().appealing(2, earlier).stopped(1, "0/3000000")))
                 .containsOnlyKeys(instance(2));
+    }
+
+    @Test
+    void aFrozenPrimaryWithoutALeaseIsHeardOnlyIfItCannotBeReplaced() {
+        assertThat(told(frozen().leaseRunsOut())).isEmpty();
+        assertThat(told(frozen().leaseRunsOutWithLagOf(1))).containsOnlyKeys(instance(2), instance(3));
+        assertThat(told(frozen().leaseRunsOut().paused())).containsOnlyKeys(instance(2), instance(3));
+    }
+
+    private static Scene frozen() {
+        var scene = aCluster();
+        var server = scene.seen().node(instance(1)).postgres().orElseThrow();
+        return scene.report(1, FrozenPrimary.report(server), Optional.empty()).appealing(1, appeal(1, 5));
     }
 
     private static SortedMap<InstanceId, ToAgent> told(Scene scene) {
