@@ -1,9 +1,11 @@
 package io.matriarch.failover;
 
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.report.FrozenPrimary;
+import io.matriarch.protocol.internal.StorageReport;
 import java.util.List;
 
 /**
@@ -36,9 +38,18 @@ public final class Deposed {
                 && gone.hostAnswers()
                 && !node.changes().fencedSinceReport()
                 && node.report()
-                        .filter(last -> last.postgres().mayBeWritable()
-                                && (last.heldEpoch().isPresent() || FrozenPrimary.isShownBy(last.postgres())))
+                        .filter(Deposed::mayShowPrimary)
                         .filter(last -> last.accepted().isBefore(successor.epoch()))
                         .isPresent();
+    }
+
+    /** A primary without a write deadline needs no leader key, and a new agent reports before it has seen its server. */
+    private static boolean mayShowPrimary(AgentReport report) {
+        var wasLastPrimary = report.storage()
+                .flatMap(StorageReport::lastLeader)
+                .filter(last -> last.writable() && last.instance().equals(report.instance()))
+                .isPresent();
+        return report.postgres().mayBeWritable()
+                || (wasLastPrimary && report.postgres().state() == ServerState.UNKNOWN);
     }
 }
