@@ -169,7 +169,8 @@ final class Revocation implements FailoverRule {
         if (!said.isEnough() && agent.reportsFreeze()) {
             return wait("primary-frozen", agent.reasonToWait(), said.evidence());
         }
-        if (!said.isEnough() || (unhealthy.trouble() == Trouble.SILENT && agent.isResuming())) {
+        if (!said.isEnough()
+                || (unhealthy.trouble() == Trouble.SILENT && agent.haveAgentsReturnedWithin(timings.tolerance()))) {
             return wait(
                     "leader-unhealthy",
                     unhealthy.mayBeSlowness()
@@ -204,7 +205,9 @@ final class Revocation implements FailoverRule {
         hearing.forEach(
                 standby -> said.add(new Evidence.StandbyReceives(standby, positionOf(standby), now), Testimony.LIVES));
         // Without its agent's heartbeat writes, an idle primary makes no WAL progress.
-        var settled = (isHung() && agent.hasHeardOthersFor(timings.tolerance()))
+        var settled = (isHung()
+                        && agent.hasHeardOthersFor(timings.tolerance())
+                        && !agent.haveAgentsReturnedWithin(agent.timeout()))
                 || isGone(gone)
                 || wasReplacedByDamagedStandby();
         standbys.witnesses(false)

@@ -64,13 +64,13 @@ record SilentAgent(ClusterState state, Leadership leader, Observations seen, Tim
                 && primary().postgres().filter(PostgresReport::isWritable).isPresent();
     }
 
-    /** Whether agents have only just come back after a time without any, in which no WAL progress could be seen. */
-    boolean isResuming() {
+    /** Whether agents have come back within that time, after an absence of all in which no WAL progress could be seen. */
+    boolean haveAgentsReturnedWithin(Duration time) {
         return !reportsFreeze()
                 && leader.epoch().equals(state.epoch())
                 && seen.attachedSince(state.instances().keySet())
                         .filter(since -> since.isAfter(seen.startedAt().plus(timings.tolerance())))
-                        .filter(since -> !hasLasted(since, timings.tolerance()))
+                        .filter(since -> !hasLasted(since, time))
                         .isPresent();
     }
 

@@ -86,9 +86,10 @@ class SilentAgentTest {
     @Test
     void theTimeWithoutAnyAgentDoesNotCount() {
         var scene = expired(aQuorumCluster().agentVanishes(1).agentVanishes(2).agentVanishes(3));
-        scene.after(ofSeconds(100)).attached(2).attached(3);
+        scene.react().after(ofSeconds(100)).attached(2).attached(3);
         assertThat(probed(scene, 5, Result.ACCEPTED)).isEqualTo("leader-slow");
-        assertThat(streaming(scene, 14)).isEqualTo("standby-still-receives");
+        assertThat(probed(scene, 13, Result.ACCEPTED)).isEqualTo("leader-slow");
+        assertThat(streaming(scene, 1)).isEqualTo("standby-still-receives");
         assertThat(streaming(scene, 1)).isEqualTo("Revoke");
     }
 
