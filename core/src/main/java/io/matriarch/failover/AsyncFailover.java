@@ -277,14 +277,12 @@ final class AsyncFailover implements FailoverRule {
                     Need.FENCE);
         }
         if (!fenced) {
-            if (mayHaveLostValidKey()) {
-                return wait(
-                        "etcd-emptied",
-                        "etcd has lost the cluster's keys: the primary may accept writes until its lease would have expired",
-                        evidence,
-                        Need.LEADER_KEY);
+            var fencing = new Fencing(state, leader, seen, timings, now);
+            var unexpired = fencing.unexpiredLease();
+            if (unexpired.isPresent()) {
+                return wait("etcd-emptied", unexpired.get(), evidence, Need.LEADER_KEY);
             }
-            var alive = new Fencing(state, leader, seen, timings, now).standbysStillServed();
+            var alive = fencing.standbysStillServed();
             if (!alive.isEmpty()) {
                 return wait(
                         "standby-still-receives",
@@ -303,11 +301,6 @@ final class AsyncFailover implements FailoverRule {
         // Where its agent did not end PostgreSQL, that wrote on until it was killed.
         var silentSince = fencedAt.filter(seen.keySince()::isBefore).orElse(seen.keySince());
         return promoteBest(evidence, silentSince, "the primary is unreachable and its lease has expired");
-    }
-
-    private boolean mayHaveLostValidKey() {
-        return LossBound.isEtcdEmptied(seen)
-                && now.isBefore(seen.keySince().plus(timings.lease().ttl()));
     }
 
     /** With any lag, because {@code failover --force} needs the fence too. So does a restore. */

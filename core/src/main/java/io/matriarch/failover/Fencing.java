@@ -46,7 +46,16 @@ final class Fencing {
             return Optional.of(
                     "its host is reachable but its agent is not, and PostgreSQL has not been fenced over SSH yet");
         }
-        return standbysStillServed().stream().findFirst().map(Evidence::sentence);
+        return unexpiredLease()
+                .or(() -> standbysStillServed().stream().findFirst().map(Evidence::sentence));
+    }
+
+    /** Why the missing leader key does not show that its lease has expired. */
+    Optional<String> unexpiredLease() {
+        return Optional.of(
+                        "etcd has lost the cluster's keys: the primary may accept writes until its lease would have expired")
+                .filter(_ -> LossBound.isEtcdEmptied(seen)
+                        && now.isBefore(seen.keySince().plus(timings.lease().ttl())));
     }
 
     private boolean mayBeVouchedFor(NodeView node) {

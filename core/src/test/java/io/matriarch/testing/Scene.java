@@ -309,6 +309,11 @@ public final class Scene {
         return this;
     }
 
+    public Scene etcdIsEmptied() {
+        seen = seen.keySeen(new LeaderKey.Absent(Epoch.NONE, 8), now);
+        return this;
+    }
+
     public Scene etcdFallsSilent() {
         seen = seen.keySeen(new LeaderKey.Unknown("no answer"), now);
         return this;
