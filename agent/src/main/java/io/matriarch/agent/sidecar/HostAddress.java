@@ -127,8 +127,17 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
     }
 
     private boolean mayBeOn(String device) {
-        var ran = run("ip", "-o", "address", "show", "dev", device, "to", spec.address().value());
-        return ran instanceof Ran.TimedOut || (ran instanceof Ran.Exited seen && !seen.output().isBlank());
+        var ran = run(
+                "ip",
+                "-o",
+                "address",
+                "show",
+                "dev",
+                device,
+                "to",
+                spec.address().value());
+        return ran instanceof Ran.TimedOut
+                || (ran instanceof Ran.Exited seen && !seen.output().isBlank());
     }
 
     private Optional<String> findInterface() {

@@ -96,7 +96,9 @@ record RoutingRules(
     /** HAProxy takes a pooler's 404 for a failure if its server is marked down already, as after a silence of its agent. */
     private static String check(Situation situation, ServiceSpec service, String[] row) {
         var check = row[CHECK_COLUMN].replace("* ", "");
-        return check.equals("L7STS") && row[CODE_COLUMN].equals("404") && Haproxy.isPooled(situation, service) ? "L7OKC" : check;
+        return check.equals("L7STS") && row[CODE_COLUMN].equals("404") && Haproxy.isPooled(situation, service)
+                ? "L7OKC"
+                : check;
     }
 
     /** Whether a change of primary ends its sessions, whatever the checks say. */

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant.internal.wal;
 
-import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterAdopted;
@@ -8,6 +7,7 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverProgressed;
 import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
