@@ -330,6 +330,7 @@ final class LeaseKeeping {
         switch (acquisition) {
             case Acquisition.Taken(var lease, var standbys, var etcdWasEmpty) -> {
                 PersistentState.tookKey(turn, etcdWasEmpty);
+                RpoGuard.keyAcquired(turn);
                 Acknowledgements.readFromEtcd(turn, standbys);
                 turn.holding = turn.holding.taken(
                         lease, authorityOf(turn, sent, turn.config.lease().ttl()));

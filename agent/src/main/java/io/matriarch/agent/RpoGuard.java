@@ -71,6 +71,11 @@ final class RpoGuard {
         }
     }
 
+    /** The key may come from an etcd that was emptied or restored, and lacks the record. */
+    static void keyAcquired(Turn turn) {
+        turn.lag = turn.lag.recorded(Optional.empty(), turn.now, turn.now);
+    }
+
     /**
      * Holds commits if the lag is not on record in time. An earlier failure of other work does not delay that.
      *

@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RpoGuardTest {
@@ -96,6 +98,20 @@ class RpoGuardTest {
         }
 
         assertThat(world.actions).noneMatch(action -> action instanceof Action.Call(var _, LeaseCall.RecordLag _));
+    }
+
+    @Test
+    void theLagIsRecordedAgainInAnEtcdThatHasLostIt() {
+        var world = primary();
+        world.links = List.of();
+        writes(world, RPO);
+        assertThat(world.runs(Duration.ofSeconds(1)).lagOnRecord).isTrue();
+
+        world.holder = Optional.empty();
+        world.recorded = Epoch.NONE;
+        world.lagOnRecord = false;
+
+        assertThat(world.runs(Duration.ofSeconds(2)).lagOnRecord).isTrue();
     }
 
     @Test
