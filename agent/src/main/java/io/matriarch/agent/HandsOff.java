@@ -24,7 +24,9 @@ final class HandsOff {
 
     /** Whether a server that has exited is taken as stopped, without killing what works in its data directory: that may be pg_ctl restart. */
     static boolean sparesProcesses(Turn turn) {
-        return turn.config.keepsHandsOff() && turn.duty.isIdle();
+        return turn.config.keepsHandsOff()
+                && turn.duty.isIdle()
+                && !turn.server.deadline().isFrozen();
     }
 
     /** Whether a server that was started by hand may run without the leader key. */

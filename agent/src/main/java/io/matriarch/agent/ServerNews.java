@@ -358,6 +358,12 @@ final class ServerNews {
     }
 
     static void adopted(Turn turn, boolean running) {
+        if (!running && turn.server.deadline().wasFrozenByWatchdog()) {
+            // Frozen backends can outlive their postmaster, and the watchdog continues them when it is told to rest.
+            adopted(turn, true);
+            exited(turn);
+            return;
+        }
         turn.server = turn.server.with(d -> {
             d.presence = running ? Presence.UP : Presence.DOWN;
             d.mayWrite = running && (d.mayWrite || !turn.config.keepsHandsOff());

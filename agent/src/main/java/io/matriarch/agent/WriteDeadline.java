@@ -67,6 +67,11 @@ record WriteDeadline(
         return frozenSince.isPresent();
     }
 
+    /** An agent that finds no watchdog, as after a boot, counts the freeze from its own start. */
+    boolean wasFrozenByWatchdog() {
+        return frozenSince.filter(since -> since != awakeSince).isPresent();
+    }
+
     /** The waiver stays outstanding until it has left the disk. */
     WriteDeadline withoutServer() {
         return new WriteDeadline(Optional.empty(), Optional.empty(), false, lastWaiver, awakeSince, 0);
@@ -78,6 +83,9 @@ record WriteDeadline(
                 turn,
                 new WriteDeadline(
                         own.primaryOf, own.frozenSince, own.armed, own.lastWaiver, turn.now, own.freezeNanos));
+        if (own.isFrozen()) {
+            SiteLink.askAgain(turn);
+        }
     }
 
     static void acknowledged(Turn turn) {

@@ -156,6 +156,27 @@ class WriteDeadlineTest {
         assertKilledWithoutAThaw(frozen().told(lead(2)));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void backendsWithoutTheirPostmasterAreKilledBeforeTheWatchdogRests(boolean underANewAgent) {
+        var world = frozen();
+        world.leftovers = true;
+        if (underANewAgent) {
+            world.running = Optional.empty();
+            world.agentRestarts();
+        } else {
+            world.told(new ToAgent.Configure(AgentWorld.config().withHandsOff()))
+                    .settles()
+                    .postmasterDies();
+        }
+
+        for (var i = 0; i < 2_000 && world.leftovers; i++) {
+            assertThat(world.vigil.isOver(world.now)).isTrue();
+            world.runs(java.time.Duration.ofMillis(1));
+        }
+        assertThat(world.leftovers).isFalse();
+    }
+
     @Test
     void anEmptiedEtcdThawsNothing() {
         var world = frozen();
@@ -289,6 +310,24 @@ class WriteDeadlineTest {
         } else {
             assertKilledWithoutAThaw(world);
         }
+    }
+
+    @Test
+    void anAnswerOfTheOtherSiteFromBeforeAStallThawsNothing() {
+        var host = new NodeAddress("10.9.9.2");
+        var settings = ClusterSettings.defaults()
+                .withNamed(new TreeMap<>(Map.of("pg_site_peer", "pg-east", "pg_site_hosts", host.value())));
+        var world = frozen().told(new ToAgent.Configure(AgentWorld.config(settings)));
+        var answer = StandbyLeadingTest.peer(host, SiteRole.STANDBY);
+        world.step(answer);
+        world.step(answer);
+
+        world.freezes(ofSeconds(10)).etcdAnswers = true;
+        assertThat(world.runs(ofSeconds(3)).isFrozen()).isTrue();
+
+        world.step(answer);
+        world.step(answer);
+        assertRunsOn(world.settles());
     }
 
     @Test
