@@ -35,7 +35,12 @@ final class VirtualConfigs {
                 profile.members(),
                 new Secret("postgres"),
                 new Secret("replicator"),
-                passwords);
+                passwords,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(true).filter(_ -> profile.paused()),
+                Optional.empty());
         var config = profile.rotation()
                 .map(step -> plain.with(new PasswordChange(step.mark(), List.of())))
                 .orElse(plain);
