@@ -29,7 +29,7 @@ final class WatchdogMutants {
     private WatchdogMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(ofFreezing(), ofThawing(), ofWaivers())
+        return Stream.of(ofFreezing(), ofThawing(), ofWaivers(), ofWaiverLimits())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -64,6 +64,12 @@ final class WatchdogMutants {
                         Invariant.NO_OPERATION_STUCK,
                         alwaysReturn(RULE + "isTimeToKill", FALSE)),
                 mutant(
+                        "killed-in-a-pause",
+                        "a frozen primary is killed although its cluster is paused",
+                        strike(1, 1, 55, new Fault.Pause()).and(5, 5, 39, new Fault.AgentBroken(Target.LEADER)),
+                        HARM,
+                        callYields(DEADLINE + "longestFreeze", "protocol.agent.AgentConfig#paused", Constants.EMPTY)),
+                mutant(
                         "continued-and-not-killed",
                         "a frozen server runs on after another program's SIGCONT",
                         outOfReach.and(14, 24, 1, new Fault.PostmasterHung(Target.ALL)),
@@ -89,6 +95,12 @@ final class WatchdogMutants {
 
     private static List<Mutant> ofThawing() {
         return List.of(
+                mutant(
+                        "thawed-without-the-lease",
+                        "a primary is thawed before its agent has its epoch again",
+                        strike(2, 2, 25, new Fault.NodeCutOff(Target.LEADER)),
+                        Invariant.NO_FLAPPING,
+                        callYields(DEADLINE + "mayThaw", "agent.Turn#hasAuthorityFor", TRUE)),
                 mutant(
                         "thawed-without-the-other-site",
                         "a primary is thawed before the other site has been asked",
@@ -138,6 +150,51 @@ final class WatchdogMutants {
                                 .and(5, 5.1, 10, new Fault.DurabilityChanged())),
                         UNFENCED,
                         callYields("agent.Acknowledgements#pursue", DEADLINE + "isBeingArmed", FALSE)));
+    }
+
+    private static List<Mutant> ofWaiverLimits() {
+        var permission = "protocol.internal.sync.DeadlineWaiver#of";
+        var hasTwoSites = "protocol.internal.site.SitePair#isIn";
+        return List.of(
+                mutant(
+                        "only-member-has-a-deadline",
+                        "the only member does not outlive its agent",
+                        new Exposure.OfSize(
+                                2,
+                                strike(1, 1, 0, new Fault.Command(OperatorCommand.REMOVE_INSTANCE))
+                                        .and(8, 8, 36, new Fault.AgentBroken(Target.LEADER))),
+                        HARM,
+                        alwaysReturn(permission, Constants.EMPTY)),
+                mutant(
+                        "waived-beside-a-candidate",
+                        "a primary runs as the only member although another can be promoted",
+                        strike(2, 5, 14, new Fault.AgentBroken(Target.LEADER)),
+                        UNFENCED,
+                        callYields(permission, "java.util.SortedMap#size", new Constant.Whole(1)),
+                        callYields(DEADLINE + "waiver", "java.util.stream.Stream#allMatch", TRUE),
+                        alwaysReturn("cluster.internal.common.MembershipProgress#admitsCandidates", TRUE)),
+                mutant(
+                        "waived-in-a-pair-of-sites",
+                        "a primary has no deadline although the other site can be promoted",
+                        inQuorumMode(new Exposure.OfSize(
+                                3, strike(1, 1, 0, new Fault.Command(OperatorCommand.SITE_DISASTER)))),
+                        UNFENCED,
+                        callYields(permission, hasTwoSites, FALSE),
+                        callYields(DEADLINE + "waiver", hasTwoSites, FALSE)),
+                mutant(
+                        "waived-in-an-adoption",
+                        "a primary has no deadline although a Patroni can replace it",
+                        inQuorumMode(strike(1, 1, 0, new Fault.Command(OperatorCommand.ADOPT))),
+                        UNFENCED,
+                        callYields(permission, "protocol.cluster.ClusterState#handover", Constants.EMPTY)),
+                mutant(
+                        "waiver-trusted-by-an-emptied-etcd",
+                        "an etcd that has lost its keys trusts a replaced primary because it still runs",
+                        inQuorumMode(strike(1, 1, 43, new Fault.CutFromOrchestrators(Target.LEADER))
+                                .and(2, 2, 30, new Fault.AgentFrozen(Target.LEADER))
+                                .and(31.95, 31.95, 0, new Fault.KeysDeleted())),
+                        Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
+                        alwaysReturn(DEADLINE + "isUnproven", FALSE)));
     }
 
     private static Mutant mutant(

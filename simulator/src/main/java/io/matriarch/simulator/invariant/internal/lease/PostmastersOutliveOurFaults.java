@@ -5,6 +5,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultArea;
 import io.matriarch.simulator.fault.Target;
+import io.matriarch.simulator.fault.internal.OperatorCommand;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Trouble;
 import io.matriarch.simulator.invariant.Invariant;
@@ -13,20 +14,23 @@ import io.matriarch.simulator.invariant.internal.scene.Scene;
 import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Faults of agents, orchestrators and etcd end no postmaster if they are over within half of {@code pg_rto}. In quorum mode they may last for
- * any time while no agent runs at all. The bound is stated for the default {@code pg_rto} and longer ones.
+ * any time while no agent runs at all, and so they may in a pause and with a single member. The bound is stated for the default {@code pg_rto} and longer ones.
  */
 public record PostmastersOutliveOurFaults(Scene scene, Verdicts verdicts, Duration rto) implements Checker {
 
     private static final Duration DEFAULT_RTO = Duration.ofSeconds(30);
+    private static final Duration COMMAND_KNOWN = Duration.ofSeconds(3);
+    private static final Fault REMOVAL = new Fault.Command(OperatorCommand.REMOVE_INSTANCE);
 
     @Override
     public void on(long atNanos, Happening happening) {
         if (happening instanceof Happening.ServerEnded(var instance, var why)
                 && !isDrained(instance)
-                && isPromised(atNanos)) {
+                && isPromised(instance, atNanos)) {
             verdicts.violated(
                     Invariant.POSTMASTERS_OUTLIVE_OUR_FAULTS,
                     atNanos,
@@ -43,9 +47,14 @@ public record PostmastersOutliveOurFaults(Scene scene, Verdicts verdicts, Durati
                 .isPresent();
     }
 
-    private boolean isPromised(long atNanos) {
+    private boolean isPromised(InstanceId instance, long atNanos) {
+        var isOnlyMember = scene.journal()
+                .filter(state -> state.instances().keySet().equals(Set.of(instance)))
+                .isPresent();
         var faults = scene.troubles().all().stream()
                 .filter(trouble -> !(trouble.fault() instanceof Fault.Pause))
+                // A simulated cluster gets to one member by a removal.
+                .dropWhile(trouble -> isOnlyMember && trouble.fault().equals(REMOVAL))
                 .toList();
         if (faults.isEmpty()
                 || rto.compareTo(DEFAULT_RTO) < 0
@@ -61,7 +70,17 @@ public record PostmastersOutliveOurFaults(Scene scene, Verdicts verdicts, Durati
                         .allMatch(trouble -> Math.min(atNanos, trouble.endedNanos())
                                         - timed.getFirst().beganNanos()
                                 <= rto.toNanos() / 2)
-                || isQuorumWithoutAgents(timed);
+                || isQuorumWithoutAgents(timed)
+                || ((isOnlyMember
+                                || scene.journal().filter(ClusterState::paused).isPresent())
+                        && followsCommands(faults));
+    }
+
+    /** The agents need a moment to hear of a pause or a removal. */
+    private boolean followsCommands(List<Trouble> faults) {
+        return scene.troubles().all().stream()
+                .filter(trouble -> !faults.contains(trouble))
+                .allMatch(command -> faults.getFirst().beganNanos() - command.beganNanos() >= COMMAND_KNOWN.toNanos());
     }
 
     private boolean isQuorumWithoutAgents(List<Trouble> faults) {

@@ -86,7 +86,10 @@ public final class WritableOnlyUnderAuthority implements Checker {
                     scene.holder(),
                     "has a write deadline %d ms later than its agent was granted".formatted(by.toMillis()));
         } else if (happening instanceof Happening.DeadlineWaived(var instance, var waived)) {
-            if (waived && scene.isHolder(instance) && !vouches.waivers().needsNoDeadline(instance)) {
+            if (waived
+                    && scene.isHolder(instance)
+                    && (vouches.waivers().canBeReplacedFromOutside()
+                            || !vouches.waivers().needsNoDeadline(instance))) {
                 judge(atNanos, instance, scene.holder(), "runs without a write deadline, although it needs one");
             }
         } else if (happening instanceof Happening.StandbysRecorded(var record, var _)) {

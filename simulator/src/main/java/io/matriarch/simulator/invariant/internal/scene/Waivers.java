@@ -4,6 +4,7 @@ import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.simulator.history.Happening;
 import java.util.Set;
 import java.util.TreeSet;
@@ -42,6 +43,16 @@ public final class Waivers {
                 && record.epoch().equals(scene.keyEpoch())
                 && !record.inForce().contains(StandbySet.NONE);
         return lastHolder.equals(instance.value()) && (waitsForStandbys || hasNoCandidate(instance));
+    }
+
+    /** Whether a Patroni or another site can replace the primary without detaching its standbys. */
+    public boolean canBeReplacedFromOutside() {
+        return scene.journal()
+                .filter(state -> SitePair.isIn(state.settings())
+                        || state.handover()
+                                .filter(handover -> handover.kind().adopts())
+                                .isPresent())
+                .isPresent();
     }
 
     public boolean hasNoCandidate(InstanceId primary) {
