@@ -358,7 +358,7 @@ final class ServerNews {
     }
 
     static void adopted(Turn turn, boolean running) {
-        if (!running && turn.server.deadline().wasFrozenByWatchdog()) {
+        if (!running && turn.server.deadline().wasFrozenByWatchdog(turn.server.sinceNanos())) {
             // Frozen backends can outlive their postmaster, and the watchdog continues them when it is told to rest.
             adopted(turn, true);
             exited(turn);

@@ -68,8 +68,8 @@ record WriteDeadline(
     }
 
     /** An agent that finds no watchdog, as after a boot, counts the freeze from its own start. */
-    boolean wasFrozenByWatchdog() {
-        return frozenSince.filter(since -> since != awakeSince).isPresent();
+    boolean wasFrozenByWatchdog(long agentStartNanos) {
+        return frozenSince.filter(since -> since != agentStartNanos).isPresent();
     }
 
     /** The waiver stays outstanding until it has left the disk. */

@@ -121,9 +121,19 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
 
     /** Takes the address away, if it is there. */
     Optional<String> drop() {
-        return findInterface()
-                .filter(this::mayBeOn)
-                .flatMap(device -> complaint(run("ip", "address", "del", spec.withPrefix(), "dev", device)));
+        if (spec.networkInterface().isPresent()) {
+            return dropFrom(spec.networkInterface().get());
+        }
+        var shown = showOwn();
+        return shown instanceof Ran.TimedOut
+                ? complaint(shown)
+                : interfaceIn(shown).flatMap(this::dropFrom);
+    }
+
+    private Optional<String> dropFrom(String device) {
+        return mayBeOn(device)
+                ? complaint(run("ip", "address", "del", spec.withPrefix(), "dev", device))
+                : Optional.empty();
     }
 
     private boolean mayBeOn(String device) {
@@ -141,10 +151,12 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
     }
 
     private Optional<String> findInterface() {
-        return spec.networkInterface().or(() -> {
-            var match = INTERFACE.matcher(showOwn() instanceof Ran.Exited seen ? seen.output() : "");
-            return match.find() ? Optional.of(match.group(1)) : Optional.empty();
-        });
+        return spec.networkInterface().or(() -> interfaceIn(showOwn()));
+    }
+
+    private static Optional<String> interfaceIn(Ran shown) {
+        var match = INTERFACE.matcher(shown instanceof Ran.Exited seen ? seen.output() : "");
+        return match.find() ? Optional.of(match.group(1)) : Optional.empty();
     }
 
     private Ran showOwn() {

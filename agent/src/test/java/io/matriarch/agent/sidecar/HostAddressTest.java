@@ -6,18 +6,20 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.VirtualAddressSpec;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HostAddressTest {
 
-    @Test
-    void aCheckThatTimesOutDoesNotCountAsARemoval() {
+    @ParameterizedTest
+    @CsvSource({"lo, cannot delete", ", timed out"})
+    void aCheckThatTimesOutDoesNotCountAsARemoval(String device, String complaint) {
         var slowCheck = "case \"$*\" in *show*) exec sleep 60 ;; *) echo cannot delete >&2; exit 2 ;; esac";
         var address = new HostAddress(
                 List.of("sh", "-c", slowCheck),
-                new VirtualAddressSpec(new NodeAddress("127.7.9.2"), 8, Optional.of("lo")),
+                new VirtualAddressSpec(new NodeAddress("127.7.9.2"), 8, Optional.ofNullable(device)),
                 new NodeAddress("127.7.9.1"));
 
-        assertThat(address.drop()).hasValueSatisfying(why -> assertThat(why).contains("cannot delete"));
+        assertThat(address.drop()).hasValueSatisfying(why -> assertThat(why).contains(complaint));
     }
 }
