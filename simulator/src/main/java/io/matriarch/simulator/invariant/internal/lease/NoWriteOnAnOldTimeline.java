@@ -1,5 +1,6 @@
 package io.matriarch.simulator.invariant.internal.lease;
 
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.evidence.Evidence;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * has that became writable later, whatever number its timeline has: two servers that were promoted at the same time count alike.
  *
  * <p>Where an operator forces a member to lead that was left behind, in a failover or an adoption, timelines are numbered anew from its own.
+ * So they are once {@code remove --delete-data} has deleted the last writer's data.
  *
  * <p>Async only: what a server acknowledges in a window that {@link Windows} admits, while another holds the leader key, is counted,
  * not held against it, nor against the holder. What one acknowledges that somebody has just promoted by hand is nobody's timeline.
@@ -82,7 +84,7 @@ public final class NoWriteOnAnOldTimeline implements Checker {
             } else {
                 begins(became.instance());
             }
-        } else if (scene.beginsAnotherHistory(happening)) {
+        } else if (scene.beginsAnotherHistory(happening) || removesLastWriter(happening)) {
             Arrays.fill(firstArrival, NOT_YET);
             latest = 0;
         } else if (happening instanceof KeyTaken taken) {
@@ -100,6 +102,15 @@ public final class NoWriteOnAnOldTimeline implements Checker {
                 && adopted.timeline().value() < latest) {
             forced = adopted.leader();
         }
+    }
+
+    private boolean removesLastWriter(Happening happening) {
+        return happening instanceof Happening.DataReplaced replaced
+                && newest.equals(writers.get(replaced.instance()))
+                && scene.journal()
+                        .flatMap(ClusterState::removal)
+                        .filter(removal -> removal.deleteData())
+                        .isPresent();
     }
 
     private static boolean isForced(List<Evidence> evidence) {

@@ -5,10 +5,13 @@ import static io.matriarch.simulator.invariant.Story.B;
 import static io.matriarch.simulator.invariant.Story.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
+import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Story;
 import org.junit.jupiter.api.Test;
@@ -55,6 +58,25 @@ class NoWriteOnAnOldTimelineTest {
     @Test
     void aForcedAdoptionAllowsNoSecondWriter() {
         oldPrimaryWritesAfterAdoptionOf(A, true).at(32).acknowledges(B, 2, 300).violates(RULE, "another server");
+    }
+
+    @Test
+    void anOldTimelineMayContinueOnceARemovalHasDeletedTheLastWriter() {
+        oldPrimaryWritesAfterRemoval(true, B).keeps(RULE);
+        oldPrimaryWritesAfterRemoval(true, C).violates(RULE, "on timeline 1 after a write on timeline 2");
+        oldPrimaryWritesAfterRemoval(false, B).violates(RULE, "on timeline 1 after a write on timeline 2");
+        oldPrimaryWritesAfterRemoval(true, B).at(32).acknowledges(B, 2, 300).violates(RULE, "another server");
+    }
+
+    private static Story oldPrimaryWritesAfterRemoval(boolean deleteData, InstanceId deleted) {
+        var story = afterAFailover().at(30).losesKey(B);
+        return story.persists(new ClusterRemovalStarted(new OperationId("op"), deleteData, story.now()))
+                .happens(new Happening.DataReplaced(deleted, "deleted", false))
+                .pledges(A, 102)
+                .takesKey(A, 102)
+                .becomesWritable(A, 1, 1, 0)
+                .at(31)
+                .acknowledges(A, 1, 150);
     }
 
     private static Story oldPrimaryWritesAfterAdoptionOf(InstanceId leader, boolean forced) {
