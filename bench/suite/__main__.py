@@ -17,6 +17,7 @@ from suite.page import filled, table_in
 BENCHMARKS = {
     "failover": "failover --load --only matriarch-async,patroni-fast,matriarch-quorum,patroni-sync"
     " --faults switchover,postmaster,host --scale 10 --rate 150 --warm-up 30 --steady 50 --out",
+    "harm": "harm --out",
     "cold": "cold --clusters 3 --out",
     "operations": "maintenance --only matriarch-async,patroni-fast --scale 20 --rate 50",
     "reboots": "maintenance --reboots",
