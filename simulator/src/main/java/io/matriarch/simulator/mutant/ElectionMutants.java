@@ -126,7 +126,7 @@ final class ElectionMutants {
                 mutant(
                         "fence-left-out",
                         "a primary whose host is reachable is replaced without fencing over SSH",
-                        anAgentThatDiesAgainAndAgainAsItsLeaseRunsOut(),
+                        anAgentThatStaysAway(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         callYields(
                                 ASYNC + "whenLeaseIsOver", "failover.LeaderCondition$Unreachable#hostAnswers", FALSE),
@@ -213,25 +213,16 @@ final class ElectionMutants {
                 .and(0.5, 0.9, 40, new Fault.LoginsBroken(Target.LEADER, true));
     }
 
-    /** So its host answers and it does not; its deadman waits by a slow clock. */
-    private static Exposure anAgentThatDiesAgainAndAgainAsItsLeaseRunsOut() {
-        var strikes = strike(1, 1, 42, new Fault.CutFromEtcd(Target.LEADER))
-                .and(0.5, 0.9, 44, new Fault.ClockRate(Target.LEADER, 0.5))
-                .whileOneIsNotHeard();
-        for (var seconds = 6.6; seconds < 16; seconds += 0.6) {
-            strikes = strikes.and(seconds, seconds, 0, new Fault.AgentKilled(Target.LEADER));
-        }
-        return strikes;
+    /** The host answers, so the frozen primary is fenced over SSH once its agent has had its time. */
+    private static Exposure anAgentThatStaysAway() {
+        return strike(1, 3, 40, new Fault.AgentBroken(Target.LEADER));
     }
 
     /** It leads again in between, for of those that have the same WAL the first is taken. */
     private static Exposure aLeaderIsFencedComesBackAndFreezesAgain() {
-        return strike(1, 1, 14, new Fault.CutFromEtcd(Target.LEADER))
-                .and(6.5, 8.2, 10, new Fault.AgentFrozen(Target.LEADER))
-                .and(32, 34, 0, new Fault.Switchover())
-                .and(45, 45, 42, new Fault.CutFromEtcd(Target.LEADER))
-                .and(50.5, 52.2, 34, new Fault.AgentFrozen(Target.LEADER))
-                .whileOneIsNotHeard();
+        return strike(1, 1, 24, new Fault.AgentBroken(Target.LEADER))
+                .and(36, 38, 0, new Fault.Switchover())
+                .and(45, 45, 34, new Fault.AgentBroken(Target.LEADER));
     }
 
     /** It has said all that it is asked for; the leader is gone, and nothing is decided yet. */
