@@ -35,7 +35,16 @@ record SilentAgent(ClusterState state, Leadership leader, Observations seen, Tim
 
     /** Clients wait during a freeze, so the time that an earlier decider has waited counts too. */
     boolean isFrozenTooLong() {
-        return hasLasted(state.suspicion().map(Suspicion::lastWellAt).orElse(now), timeout()) || isLeaseLongExpired();
+        var since = state.suspicion().map(Suspicion::lastWellAt).orElse(now);
+        return (hasLasted(since, timeout()) || isLeaseLongExpired())
+                && (!isAboutToThaw() || hasLasted(since, state.settings().rto().minus(timings.silence())));
+    }
+
+    /** An agent that has just come back, or has just got the leader key again, thaws as soon as a standby could be promoted. */
+    private boolean isAboutToThaw() {
+        var hasReturned = !hasLasted(primary().contact().since(), timings.tolerance());
+        var hasKeyAgain = seen.isHeldBy(leader.instance()) && !hasLasted(seen.keySince(), timings.silence());
+        return primary().isAttached() && (hasReturned || hasKeyAgain);
     }
 
     String reasonToWait() {

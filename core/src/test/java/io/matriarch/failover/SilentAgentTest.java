@@ -72,6 +72,33 @@ class SilentAgentTest {
     }
 
     @Test
+    void aFrozenPrimaryThatGetsTheKeyBackAtTheLastMomentHasTimeToThaw() {
+        var scene = expired(aCluster());
+        var frozen =
+                FrozenPrimary.report(scene.seen().node(instance(1)).postgres().orElseThrow());
+        scene.report(1, frozen, Optional.empty()).react();
+
+        scene.after(ofSeconds(10)).leaderKeyHeldBy(1).report(1, frozen, Optional.empty());
+        assertThat(probed(scene, 1, Result.ACCEPTED)).isEqualTo("primary-frozen");
+        scene.after(ofSeconds(1)).report(1, frozen, Optional.empty());
+        assertThat(probed(scene, 1, Result.ACCEPTED)).isEqualTo("Promote");
+    }
+
+    @Test
+    void anAgentThatReturnsAtTheLastMomentHasWhatAFailoverLeavesOfPgRto() {
+        var scene = aCluster();
+        var frozen =
+                FrozenPrimary.report(scene.seen().node(instance(1)).postgres().orElseThrow());
+        expired(scene.agentVanishes(1).agentVanishes(2).agentVanishes(3)).react();
+
+        scene.after(ofSeconds(12)).attached(1).attached(2).attached(3);
+        scene.after(ofSeconds(4)).report(1, frozen, Optional.empty());
+        assertThat(probed(scene, 1, Result.ACCEPTED)).isEqualTo("primary-frozen");
+        assertThat(probed(scene.report(1, frozen, Optional.empty()), 1, Result.ACCEPTED))
+                .isEqualTo("Promote");
+    }
+
+    @Test
     void aQuorumPrimaryWithoutAnAgentIsReplacedAfterPgRtoLessAPromotion() {
         var scene = expired(aQuorumCluster().agentVanishes(1));
         assertThat(streaming(scene, 9)).isEqualTo("standby-still-receives");
