@@ -16,6 +16,7 @@ import static io.matriarch.simulator.mutant.Mutation.skipCall;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
+import io.matriarch.simulator.fault.internal.OperatorCommand;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
@@ -209,7 +210,8 @@ final class QuorumMutants {
                 mutant(
                         "canary-counts-from-its-answer",
                         "the write deadline is counted from the acknowledgement of a heartbeat write instead of its start",
-                        inQuorumMode(drawn("calm")),
+                        // In quorum mode a primary has a deadline only where it cannot be waived, as in an adoption.
+                        inQuorumMode(strike(1, 1, 0, new Fault.Command(OperatorCommand.ADOPT))),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         mapArgument(
                                 "agent.Singing#sung",
