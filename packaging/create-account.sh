@@ -7,10 +7,23 @@ getent group matriarch >/dev/null || groupadd --system matriarch
 getent passwd matriarch >/dev/null || useradd --system --gid matriarch --no-create-home --home-dir "$home" \
     --shell /usr/sbin/nologin --comment 'Matriarch orchestrator' matriarch
 
-# Neither directory belongs to the package, so removing it leaves the journal. An existing one is not changed:
-# /var/lib/matriarch belongs to postgres on a host that also runs instances.
-[ -e /var/lib/matriarch ] || mkdir -m 755 /var/lib/matriarch
+# Neither directory belongs to the package, so removing it leaves the journal.
+base=${home%/*}
+[ -e "$base" ] || mkdir -m 755 "$base"
+
+# On a host that also runs instances the parent belongs to postgres, which could replace the home, and with it the journal and the
+# SSH key. In a sticky directory of root it can still create and delete its own.
+owner=$(stat -L -c %u "$base")
+if [ "$owner" -ne 0 ]; then
+    chown "root:$(id -g "$owner")" "$base"
+    chmod g+rwx,+t "$base"
+fi
+
 if [ ! -e "$home" ] && [ ! -L "$home" ]; then
     mkdir -m 755 "$home"
     chown -h matriarch:matriarch "$home"
 fi
+case $(stat -c %U "$home") in
+    root | matriarch) ;;
+    *) echo "$home belongs to neither root nor matriarch; check what it is, and move it away or change its owner" >&2 && exit 1 ;;
+esac

@@ -118,7 +118,9 @@ final class PackageSystemIT {
                         apt-get install -y /srv/matriarch.deb
                         """).orThrow();
 
-        assertThat(hosts.run(DEB, "stat -c %U /var/lib/matriarch").orThrow()).isEqualTo("admin\n");
+        assertThat(hosts.run(DEB, "stat -c '%U %G %a' /var/lib/matriarch").orThrow())
+                .as("its former owner can add to it, but not replace the orchestrator's home")
+                .isEqualTo("root admin 1775\n");
         assertThat(hosts.run(DEB, "dpkg --verify matriarch").orThrow()).isEmpty();
         assertInstalled(DEB);
     }

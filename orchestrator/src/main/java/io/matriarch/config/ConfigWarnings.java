@@ -15,6 +15,7 @@ public final class ConfigWarnings {
             ConfigWarnings::noToken,
             ConfigWarnings::shortToken,
             ConfigWarnings::tokenOverPlainHttp,
+            ConfigWarnings::agentsAsRoot,
             ConfigWarnings::etcdWithoutTls,
             ConfigWarnings::journalWithoutVerifiedTls,
             ConfigWarnings::journalWithoutKeyFile);
@@ -34,6 +35,14 @@ public final class ConfigWarnings {
                 "api-token",
                 "the API requires no token, so every user of this machine is an admin",
                 "set matriarch.http.token-file; see docs/access.md");
+    }
+
+    private static Optional<Warning> agentsAsRoot(MatriarchConfig config) {
+        return when(
+                config.ssh().user().equals("root"),
+                "ssh-user",
+                "the agents run as root, in directories that postgres can change",
+                "set matriarch.ssh.user to postgres, and ansible_user for another login");
     }
 
     private static Optional<Warning> shortToken(MatriarchConfig config) {

@@ -63,13 +63,39 @@ authorize_key() { # USER KEY
     ' sh "$(getent passwd "$1" | cut -d: -f6)" "$2"
 }
 
+refuse() {
+    echo "$1" >&2
+    exit 1
+}
+
+# Changes to a directory one name at a time, and creates what is missing. It follows a link only where root alone can replace it.
+enter_directory() { # ABSOLUTE_PATH
+    rest=$1
+    links=0
+    while [ -n "$rest" ]; do
+        name=${rest%%/*}
+        rest=${rest#"$name"}
+        rest=${rest#/}
+        here=$(env pwd -P)
+        if [ -L "./$name" ]; then
+            links=$((links + 1))
+            if [ $links -gt 40 ] || [ -n "$(find . -maxdepth 0 \( ! -user root -o -perm /022 \))" ]; then
+                refuse "${here%/}/$name is a link that another user than root can change; create $1 and set its owner yourself"
+            fi
+            rest=$(readlink "./$name")/$rest
+            case $rest in /*) cd / ;; esac
+        else
+            [ -e "./$name" ] || mkdir "./$name"
+            cd -P "./$name"
+            case $name in '' | . | ..) ;; *) [ "$(env pwd -P)" = "${here%/}/$name" ] || refuse "${here%/}/$name was replaced meanwhile" ;; esac
+        fi
+    done
+}
+
 create_directory() { # USER PATH
-    mkdir -p "$2"
-    if [ -n "$(find "$2/" -mindepth 1 -maxdepth 1 ! -name lost+found -print -quit)" ]; then
-        echo "$2 is not empty" >&2
-        exit 1
-    fi
-    chown "$1:" "$2"
+    enter_directory "$2"
+    [ -z "$(find . -mindepth 1 -maxdepth 1 ! -name lost+found -print -quit)" ] || refuse "$2 is not empty"
+    chown "$1:" .
 }
 
 write_file() { # PATH MODE TEXT

@@ -11,6 +11,8 @@ cd /
 say() { printf '%s\t%s\t%s\n' "$1" "$2" "${3-yes}"; }
 is_root() { [ "$(id -u)" -eq 0 ]; }
 as_user() { if is_root; then runuser -u "$user" -- "$@"; else "$@"; fi 2>/dev/null; }
+# For files and programs that the user may have replaced, for example by a link. Without that account it has replaced nothing.
+unprivileged() { if getent passwd "$user" >/dev/null; then as_user "$@"; else "$@" 2>/dev/null; fi; }
 
 account() {
     entry=$(getent passwd "$user") || return 0
@@ -20,7 +22,7 @@ account() {
 
 authorized_key() {
     home=$(getent passwd "$user" | cut -d: -f6)
-    if grep -sv '^ *#' "$home/.ssh/authorized_keys" | grep -qF -- "$1"; then say key "$1"; fi
+    if unprivileged grep -sv '^ *#' "$home/.ssh/authorized_keys" | grep -qF -- "$1"; then say key "$1"; fi
 }
 
 java_25() { # the configured home, or nothing
@@ -29,7 +31,7 @@ java_25() { # the configured home, or nothing
         set -- "${on_path%/bin/java}" /usr/lib/jvm/*
     fi
     for home in "$@"; do
-        version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release" 2>/dev/null)
+        version=$(unprivileged sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release")
         if [ "${version:-0}" -ge 25 ]; then say host java "$home"; fi
     done
 }
@@ -38,7 +40,7 @@ postgresql() { # the configured bin directory, or nothing
     if [ -n "$1" ]; then set -- "$1"; else set -- /usr/lib/postgresql/*/bin /usr/pgsql-*/bin; fi
     for bin in "$@"; do
         [ -x "$bin/initdb" ] || continue
-        major=$("$bin/postgres" --version 2>/dev/null | sed -n 's/.*(PostgreSQL) \([0-9]*\).*/\1/p')
+        major=$(unprivileged "$bin/postgres" --version | sed -n 's/.*(PostgreSQL) \([0-9]*\).*/\1/p')
         [ -z "$major" ] || say postgresql "$major" "$bin"
     done
 }
@@ -72,7 +74,7 @@ versions() {
 instance() {
     if [ -e "$1/agent/config.json" ]; then say deployed "$1"; fi
     for data in "$1/pgdata" "$1/data"; do
-        if [ -r "$data/PG_VERSION" ]; then say data-version "$1" "$(head -n 1 "$data/PG_VERSION")"; fi
+        if version=$(unprivileged head -n 1 "$data/PG_VERSION"); then say data-version "$1" "$version"; fi
     done
 }
 
@@ -118,9 +120,9 @@ listeners() {
     awk '$4 == "0A" { printf "listener\t%s\t%s\n", $2, $8 }' /proc/net/tcp /proc/net/tcp6 2>/dev/null
     ss -Hltnp 2>/dev/null | sed -n 's/^[^ ]* *[^ ]* *[^ ]* *[^ ]*:\([0-9]*\) .*users:(("\([^"]*\)".*/process\t\1\t\2/p'
     for start in /etc/postgresql/*/*/start.conf; do
-        grep -qs '^auto' "$start" || continue
+        unprivileged grep -qs '^auto' "$start" || continue
         cluster=$(echo "$start" | cut -d/ -f4,5)
-        say debian-cluster "$(pg_conftool -s "${cluster%/*}" "${cluster#*/}" show port 2>/dev/null)" "${cluster%/*} ${cluster#*/}"
+        say debian-cluster "$(unprivileged pg_conftool -s "${cluster%/*}" "${cluster#*/}" show port)" "${cluster%/*} ${cluster#*/}"
     done
 }
 
