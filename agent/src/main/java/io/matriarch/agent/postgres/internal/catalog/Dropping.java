@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.catalog;
 
-import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.agent.postgres.internal.server.SqlStep;
@@ -9,7 +8,6 @@ import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -88,20 +86,9 @@ final class Dropping {
                         object,
                         "DO " + Quoting.literal(noTemplate(name)),
                         "DROP DATABASE " + name + " WITH (FORCE)");
-            case ROLE -> dropRole(object, target.name());
+            case ROLE -> new RoleDrop(maintenance, connections, target).run();
         };
         return failures.isEmpty() ? new Result.Gone() : new Result.Failed(failures);
-    }
-
-    private List<Shortfall> dropRole(String object, String role) {
-        var answer = maintenance.ask(Convergence.PATIENCE, connection -> databasesOf(connection, role));
-        if (!(answer instanceof Sql.Answer.Value<List<DatabaseName>>(var databases))) {
-            return List.of(new Shortfall(object + ": " + answer.problem()));
-        }
-        var name = Quoting.identifier(role);
-        var failures = new ArrayList<Shortfall>();
-        databases.forEach(database -> failures.addAll(disown(object, name, database)));
-        return failures.isEmpty() ? execute(maintenance, object, "DROP ROLE " + name) : failures;
     }
 
     /** PostgreSQL drops no template. */
@@ -110,40 +97,7 @@ final class Dropping {
                 .formatted(database);
     }
 
-    /** Every database, since it may own something in each; none when there is no such role. Its sessions end, and none begins. */
-    private static List<DatabaseName> databasesOf(Connection connection, String role) throws SQLException {
-        try (var search = connection.prepareStatement("""
-                SELECT d.datname FROM pg_catalog.pg_database d
-                WHERE d.datallowconn AND EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = ?)
-                """)) {
-            search.setString(1, role);
-            var databases = new ArrayList<DatabaseName>();
-            try (var rows = search.executeQuery()) {
-                while (rows.next()) {
-                    CatalogNames.database(rows.getString(1)).ifPresent(databases::add);
-                }
-            }
-            if (!databases.isEmpty()) {
-                try (var statement = connection.createStatement()) {
-                    statement.execute("ALTER ROLE " + Quoting.identifier(role) + " NOLOGIN");
-                    statement.execute("SELECT pg_catalog.pg_terminate_backend(pid) FROM pg_catalog.pg_stat_activity"
-                            + " WHERE usename = " + Quoting.literal(role));
-                }
-            }
-            return databases;
-        }
-    }
-
-    /** What it owns goes to the superuser; what was granted to it is revoked. One transaction, or DROP OWNED could drop its tables. */
-    private List<Shortfall> disown(String object, String name, DatabaseName database) {
-        var body = "BEGIN REASSIGN OWNED BY %1$s TO %2$s; DROP OWNED BY %1$s; END"
-                .formatted(name, Configuration.SUPERUSER);
-        try (var sql = connections.apply(database)) {
-            return execute(sql, object, "DO " + Quoting.literal(body));
-        }
-    }
-
-    private static List<Shortfall> execute(Sql session, String object, String... statements) {
+    static List<Shortfall> execute(Sql session, String object, String... statements) {
         var steps = Stream.of(statements).map(sql -> new SqlStep(object, sql)).toList();
         var answer = session.ask(Convergence.PATIENCE, connection -> SqlStep.execute(connection, steps));
         return answer.toOptional().orElseGet(() -> List.of(new Shortfall(object + ": " + answer.problem())));

@@ -1,0 +1,125 @@
+package io.matriarch.agent.postgres.internal.catalog;
+
+import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Drops a role and keeps what it owns. Functions, views, triggers and indexes run with their owner's rights, so those go to a new role that
+ * has none: the heir. Each dropped role gets its own, or the code of one could read the tables of another.
+ */
+final class RoleDrop {
+
+    /** The heir of an earlier attempt is used again, unless somebody has created one of that name, or given it rights or members. */
+    private static final String CREATE_HEIR = """
+            DECLARE heir pg_roles;
+            BEGIN
+                SELECT * INTO heir FROM pg_roles WHERE rolname = %1$s;
+                IF NOT FOUND THEN
+                    EXECUTE format('CREATE ROLE %%I', %1$s);
+                    EXECUTE format('COMMENT ON ROLE %%I IS %%L', %1$s, 'Owns the objects of the dropped role ' || %2$s);
+                ELSIF heir.rolcanlogin OR heir.rolsuper OR heir.rolcreaterole OR heir.rolcreatedb OR heir.rolreplication OR heir.rolbypassrls
+                    OR EXISTS (SELECT FROM pg_auth_members WHERE heir.oid IN (roleid, member))
+                    OR EXISTS (SELECT FROM pg_shdepend WHERE refclassid = 'pg_authid'::regclass AND refobjid = heir.oid AND deptype = 'r') THEN
+                    RAISE 'its objects would go to the role %%, which has rights or members; rename that role', %1$s;
+                END IF;
+            END""";
+
+    /**
+     * One transaction, or DROP OWNED could drop its tables. What a superuser owns can gain nothing, and some of it needs a superuser. A
+     * restrictive policy would not hold for the heir.
+     */
+    private static final String DISOWN = """
+            DECLARE
+                former pg_roles := (SELECT r FROM pg_roles r WHERE rolname = %2$s);
+                restricted regclass := (SELECT min(polrelid) FROM pg_policy, unnest(polroles) r
+                    WHERE NOT polpermissive AND CASE WHEN r <> 0 THEN pg_has_role(former.oid, r, 'USAGE') END);
+            BEGIN
+                IF NOT former.rolsuper AND restricted IS NOT NULL AND (EXISTS (SELECT FROM pg_proc WHERE proowner = former.oid)
+                    OR EXISTS (SELECT FROM pg_class WHERE relowner = former.oid AND relhasrules)) THEN
+                    RAISE 'a restrictive policy on %% would no longer limit its functions and views; reassign or drop them first', restricted;
+                END IF;
+                EXECUTE format('REASSIGN OWNED BY %%I TO %%I', %2$s, CASE WHEN former.rolsuper THEN current_user ELSE %1$s END);
+                EXECUTE format('DROP OWNED BY %%I', %2$s);
+            END""";
+
+    private static final String DROP = """
+            BEGIN
+                EXECUTE format('DROP ROLE %%I', %2$s);
+                BEGIN
+                    EXECUTE format('DROP ROLE %%I', %1$s);
+                EXCEPTION WHEN dependent_objects_still_exist THEN NULL;
+                END;
+            END""";
+
+    private static final int LONGEST_STEM = 40;
+
+    private final Sql maintenance;
+    private final Function<DatabaseName, Sql> connections;
+    private final CatalogObject role;
+    private final String object;
+
+    RoleDrop(Sql maintenance, Function<DatabaseName, Sql> connections, CatalogObject role) {
+        this.maintenance = maintenance;
+        this.connections = connections;
+        this.role = role;
+        this.object = role.withoutOid().describe();
+    }
+
+    List<Shortfall> run() {
+        var answer = maintenance.ask(Convergence.PATIENCE, connection -> databasesOf(connection, role.name()));
+        if (!(answer instanceof Sql.Answer.Value<List<DatabaseName>>(var databases))) {
+            return List.of(new Shortfall(object + ": " + answer.problem()));
+        }
+        var failures = new ArrayList<>(execute(maintenance, CREATE_HEIR));
+        for (var database : failures.isEmpty() ? databases : List.<DatabaseName>of()) {
+            try (var sql = connections.apply(database)) {
+                failures.addAll(execute(sql, DISOWN));
+            }
+        }
+        return failures.isEmpty() ? execute(maintenance, DROP) : failures;
+    }
+
+    private List<Shortfall> execute(Sql session, String block) {
+        var stem = role.name().replaceAll("\\W", "");
+        var heir = "dropped_%s_%s"
+                .formatted(
+                        stem.substring(0, Math.min(stem.length(), LONGEST_STEM)),
+                        role.oid().orElseThrow());
+        return Dropping.execute(
+                session,
+                object,
+                "DO " + Quoting.literal(block.formatted(Quoting.literal(heir), Quoting.literal(role.name()))));
+    }
+
+    /** Every database, since it may own something in each; none when there is no such role. Its sessions end, and none begins. */
+    private static List<DatabaseName> databasesOf(Connection connection, String role) throws SQLException {
+        try (var search = connection.prepareStatement("""
+                SELECT d.datname FROM pg_catalog.pg_database d
+                WHERE d.datallowconn AND EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = ?)
+                """)) {
+            search.setString(1, role);
+            var databases = new ArrayList<DatabaseName>();
+            try (var rows = search.executeQuery()) {
+                while (rows.next()) {
+                    CatalogNames.database(rows.getString(1)).ifPresent(databases::add);
+                }
+            }
+            if (!databases.isEmpty()) {
+                try (var statement = connection.createStatement()) {
+                    statement.execute("ALTER ROLE " + Quoting.identifier(role) + " NOLOGIN");
+                    statement.execute("SELECT pg_catalog.pg_terminate_backend(pid) FROM pg_catalog.pg_stat_activity"
+                            + " WHERE usename = " + Quoting.literal(role));
+                }
+            }
+            return databases;
+        }
+    }
+}
