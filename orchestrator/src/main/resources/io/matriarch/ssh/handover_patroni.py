@@ -314,7 +314,7 @@ def check(process: "Json") -> None:
 
 def logins() -> None:
     """Prints the SQL that gives Patroni's roles their passwords back."""
-    print("set log_statement = none; set log_min_duration_statement = -1; set log_min_error_statement = panic;")
+    print("set log_min_messages = fatal; set log_min_error_statement = panic; set pg_stat_statements.track = none;")
     for login in configuration(saved())["postgresql"].get("authentication", {}).values():
         if login.get("username") and login.get("password"):
             role, password = login["username"].replace('"', '""'), str(login["password"]).replace("'", "''")

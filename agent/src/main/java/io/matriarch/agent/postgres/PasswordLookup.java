@@ -12,9 +12,14 @@ import io.matriarch.agent.postgres.internal.catalog.PasswordLookupFunction;
  */
 public final class PasswordLookup {
 
-    /** With the name of the role as its parameter. */
-    public static final String QUERY =
-            "SELECT name, secret FROM " + PasswordLookupFunction.FUNCTION + "($1::pg_catalog.text)";
+    /**
+     * With the name of the role as its parameter. A database's owner can create a function of that name before the agent does, so it is called
+     * only if a superuser owns it. The subquery keeps the planner from calling it first.
+     */
+    public static final String QUERY = "SELECT name, secret FROM " + PasswordLookupFunction.FUNCTION
+            + "((SELECT $1::pg_catalog.text)) WHERE (SELECT r.rolsuper FROM pg_catalog.pg_proc p, pg_catalog.pg_roles r"
+            + " WHERE r.oid OPERATOR(pg_catalog.=) p.proowner AND p.oid OPERATOR(pg_catalog.=) pg_catalog.to_regprocedure('"
+            + PasswordLookupFunction.FUNCTION + "(pg_catalog.text)')::pg_catalog.oid)";
 
     private PasswordLookup() {}
 }

@@ -119,7 +119,7 @@ final class PostgresExporter {
                 port,
                 url,
                 collectors,
-                "PG_EXPORTER_AUTO_DISCOVERY=true\n" + READ_COMMITTED + " -c search_path=monitor,public");
+                "PG_EXPORTER_AUTO_DISCOVERY=true\n" + READ_COMMITTED + " -c search_path=pg_catalog");
     }
 
     private static Sidecar pgExporter(

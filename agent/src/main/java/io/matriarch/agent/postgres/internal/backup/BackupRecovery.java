@@ -12,6 +12,7 @@ import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ScramVerifier;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.SuperuserSession;
 import io.matriarch.agent.postgres.internal.server.Tablespaces;
 import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
 import io.matriarch.agent.postgres.internal.wal.ReplayedWal;
@@ -80,6 +81,8 @@ public record BackupRecovery(
             "log_statement=none",
             "log_min_error_statement=panic",
             "log_min_duration_statement=-1",
+            "pgaudit.log=none",
+            SuperuserSession.NO_STATISTICS,
             "logging_collector=off",
             "lc_messages=C",
             "recovery_end_command=",

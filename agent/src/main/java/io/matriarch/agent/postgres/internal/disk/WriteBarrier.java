@@ -32,7 +32,9 @@ final class WriteBarrier {
     /** Each takes a connection. */
     private static final int MOST_DATABASES = 4;
 
-    private static final List<String> EXEMPT = List.of("matriarch", "matriarch-maintenance");
+    /** The agent's own sessions, and those of an operator who frees space. */
+    private static final String EXEMPT =
+            "(application_name = 'matriarch' AND usename = session_user) OR application_name = 'matriarch-maintenance'";
 
     /** A transaction has an ID from its first write on, except in a concurrent index build. */
     private static final String WRITES =
@@ -113,7 +115,7 @@ final class WriteBarrier {
     private List<Session> sessions(Connection connection) throws SQLException {
         var pids = holders.values().stream().map(Holder::pid).collect(Collectors.joining(","));
         var query = """
-                SELECT pid, datname, application_name, query, backend_type = 'client backend' AS client,
+                SELECT pid, datname, %s AS exempt, query, backend_type = 'client backend' AS client,
                        %s AS writes,
                        CASE WHEN wait_event_type = 'Lock' THEN pg_blocking_pids(pid) && '{%s}' END AS blocked,
                        state = 'active' AND query ~* 'drop\\s+database' AS drops_database,
@@ -121,7 +123,7 @@ final class WriteBarrier {
                 FROM pg_stat_activity
                 LEFT JOIN (SELECT pid, string_agg(relation::text, ',') AS tables FROM pg_locks WHERE mode = 'RowExclusiveLock' GROUP BY pid) l USING (pid)
                 WHERE xact_start IS NOT NULL AND datname IS NOT NULL AND query IS NOT NULL
-                  AND backend_type NOT IN ('autovacuum worker', 'parallel worker', 'walsender')""".formatted(WRITES, pids, Quoting.literal(since.orElseThrow()));
+                  AND backend_type NOT IN ('autovacuum worker', 'parallel worker', 'walsender')""".formatted(EXEMPT, WRITES, pids, Quoting.literal(since.orElseThrow()));
         var sessions = new ArrayList<Session>();
         try (var statement = connection.createStatement();
                 var rows = statement.executeQuery(query)) {
@@ -129,7 +131,7 @@ final class WriteBarrier {
                 sessions.add(new Session(
                         rows.getInt("pid"),
                         rows.getString("datname"),
-                        EXEMPT.contains(rows.getString("application_name")) || freesSpace(rows.getString("query")),
+                        rows.getBoolean("exempt") || freesSpace(rows.getString("query")),
                         rows.getBoolean("client"),
                         rows.getBoolean("writes"),
                         rows.getBoolean("blocked"),

@@ -23,8 +23,9 @@ public record OpenTransaction(String description, Duration age, boolean local) {
             'pid ' || pid || ' (' || concat_ws(', ', nullif(application_name, ''), host(client_addr),
                 'since ' || to_char($START AT TIME ZONE 'UTC', 'HH24:MI:SS') || ' UTC') || ')'""";
 
-    private static final String OF_CLIENT =
-            "application_name NOT IN ('matriarch', 'matriarch-check') AND application_name NOT LIKE 'pgBackRest [%'";
+    /** Any client can choose its application name. */
+    private static final String OF_CLIENT = "(usesysid <> 'postgres'::regrole"
+            + " OR (application_name NOT IN ('matriarch', 'matriarch-check') AND application_name NOT LIKE 'pgBackRest [%'))";
 
     /** An aggregate over the client backends in pg_stat_activity, with a line for each of the oldest transactions. */
     public static final String LONG_ONES =

@@ -1,9 +1,9 @@
 package io.matriarch.agent.postgres.internal.job;
 
+import io.matriarch.agent.postgres.AgentSession;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.disk.DiskOverrides;
-import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Postmaster;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
@@ -11,6 +11,7 @@ import io.matriarch.agent.postgres.internal.server.ServerProcesses;
 import io.matriarch.agent.postgres.internal.server.Signal;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.agent.postgres.internal.server.SuperuserSession;
+import io.matriarch.protocol.agent.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -80,7 +81,7 @@ final class CopyServer {
     /** On a socket that only the server's account can reach. */
     void startPrivate() throws IOException {
         var access = directory.root().resolve("pg_hba.conf");
-        files.write(access, "local all %s trust\n".formatted(Configuration.SUPERUSER));
+        files.write(access, "local all all trust\n");
         var settings = new ArrayList<>(ISOLATED);
         settings.addAll(List.of(
                 "listen_addresses=",
@@ -181,6 +182,27 @@ final class CopyServer {
     Sql connect(String database, String options) {
         return new Sql(
                 () -> Sql.Target.copy(run.settings(), directory.socket(), database, NO_TRIGGERS + options),
+                run.host().waiting().ticker());
+    }
+
+    /** The same as a role that is no superuser. */
+    Sql connectAs(String role, String database, String options) {
+        return new Sql(
+                () -> {
+                    var own = Sql.Target.copy(run.settings(), directory.socket(), database, "");
+                    return new Sql.Target(
+                            own.address(),
+                            own.port(),
+                            database,
+                            role,
+                            new Secret(""),
+                            own.from(),
+                            AgentSession.OPTIONS + options,
+                            own.tls(),
+                            false,
+                            own.socket(),
+                            List.of());
+                },
                 run.host().waiting().ticker());
     }
 

@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres.internal.job;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.backup.BackupRecovery;
 import io.matriarch.agent.postgres.internal.server.Periodic;
+import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.SuperuserSession;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
@@ -16,6 +17,25 @@ import java.util.Optional;
 record DrillJob(JobRun run, SideJob.Drill drill) {
 
     private static final Duration ASSERTION_TIMEOUT = Duration.ofHours(1);
+
+    /**
+     * An assertion can reach users' views and functions, and a superuser of the copy could reach the files of the running server. So it
+     * runs as a role of the copy alone, which reads the tables of one database. pg_read_all_data would also read the password verifiers.
+     */
+    private static final String CREATE_READER = """
+            DECLARE
+                reader text := %s;
+                name text;
+            BEGIN
+                EXECUTE format('CREATE ROLE %%I LOGIN BYPASSRLS', reader);
+                EXECUTE format('ALTER DATABASE %%I CONNECTION LIMIT -1', current_database());
+                EXECUTE format('GRANT CONNECT ON DATABASE %%I TO %%I', current_database(), reader);
+                FOR name IN SELECT nspname FROM pg_namespace WHERE nspname !~ '^pg_' AND nspname <> 'information_schema' LOOP
+                    EXECUTE format('GRANT USAGE ON SCHEMA %%I TO %%I', name, reader);
+                    EXECUTE format('GRANT SELECT ON ALL TABLES IN SCHEMA %%I TO %%I', name, reader);
+                    EXECUTE format('GRANT SELECT ON ALL SEQUENCES IN SCHEMA %%I TO %%I', name, reader);
+                END LOOP;
+            END""";
 
     void perform() throws IOException {
         var directory = run.directory();
@@ -70,9 +90,14 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
         var assertion = drill.assertions().get(number - 1);
         var name = "assertion %d in database %s"
                 .formatted(number, assertion.database().value());
-        try (var sql = server.connect(
-                assertion.database().value(),
-                " -c default_transaction_read_only=on -c statement_timeout=" + ASSERTION_TIMEOUT.toMillis())) {
+        var database = assertion.database().value();
+        var reader = "matriarch_drill_%s_%d".formatted(run.directory().id(), number);
+        try (var owner = server.connect(database, SuperuserSession.CATALOG_ONLY);
+                var sql = server.connectAs(
+                        reader,
+                        database,
+                        " -c default_transaction_read_only=on -c statement_timeout=" + ASSERTION_TIMEOUT.toMillis())) {
+            owner.values(ASSERTION_TIMEOUT, "DO " + Quoting.literal(CREATE_READER.formatted(Quoting.literal(reader))));
             sql.values(ASSERTION_TIMEOUT, SuperuserSession.USE_DATABASE_SEARCH_PATH);
             // As a scalar subquery it cannot return more than one value.
             var query =

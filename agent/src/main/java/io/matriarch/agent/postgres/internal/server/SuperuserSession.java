@@ -7,16 +7,22 @@ import java.sql.SQLException;
 /** What the agent's sessions as the superuser set in addition to {@link AgentSession#OPTIONS}. */
 public final class SuperuserSession {
 
-    /** For the superuser, whose commits never wait for standbys. Its health checks stay out of the log, and so do its password verifiers. */
+    /** Keeps the text of statements out of pg_stat_statements, which can be told to store utility statements. */
+    public static final String NO_STATISTICS = "pg_stat_statements.track=none";
+
+    /**
+     * For the superuser, whose commits never wait for standbys. Its health checks stay out of the log, and so do its password verifiers and
+     * baselines. Statements, durations, plans and audit records all have the level LOG, which ranks below FATAL.
+     */
     public static final String SUPERUSER_OPTIONS = AgentSession.OPTIONS + " -c "
             + String.join(
                     " -c ",
                     "synchronous_commit=local",
                     "session_preload_libraries=",
                     "client_min_messages=notice",
-                    "log_statement=none",
-                    "log_duration=off",
-                    "log_min_duration_statement=-1");
+                    "log_min_messages=fatal",
+                    "log_min_error_statement=panic",
+                    NO_STATISTICS);
 
     /** For sessions that run no SQL of users. */
     public static final String CATALOG_ONLY = " -c search_path=pg_catalog";

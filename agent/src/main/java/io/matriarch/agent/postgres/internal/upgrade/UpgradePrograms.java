@@ -8,6 +8,7 @@ import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.ControlBytes;
 import io.matriarch.agent.postgres.internal.server.ControlFile;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
+import io.matriarch.agent.postgres.internal.server.SuperuserSession;
 import io.matriarch.agent.postgres.internal.server.Tablespaces;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -159,7 +160,12 @@ final class UpgradePrograms {
         var noTriggers = old.major() >= FIRST_WITH_LOGIN_TRIGGERS ? " -c event_triggers=off" : "";
         try {
             // pg_upgrade updates catalogs without WHERE, which the library safeupdate would reject.
-            output(words, Map.of("PGOPTIONS", AgentSession.OPTIONS + noTriggers + " -c safeupdate.enabled=off"));
+            output(
+                    words,
+                    Map.of(
+                            "PGOPTIONS",
+                            AgentSession.OPTIONS + noTriggers + " -c safeupdate.enabled=off -c "
+                                    + SuperuserSession.NO_STATISTICS));
         } catch (IOException failed) {
             throw new IOException(failed.getMessage() + reports(), failed);
         }
