@@ -77,6 +77,7 @@ missing_packages() {
         packaging) missing_for_packaging && return ;;
         node) missing_for_node && return ;;
         wan) missing_for_wan && return ;;
+        logins) missing_for_logins && return ;;
         browser) { have chromium || printf 'chromium\ttests the web console\n'; } && return ;;
         venv) { for_python ensurepip || printf 'python3-venv\tinstalls Ruff\n'; } && return ;;
     esac
@@ -113,6 +114,13 @@ missing_packages() {
     [ -x /usr/bin/patronictl ] || printf 'patroni\ttests that patronictl can read our etcd keys\n'
     for_python etcd || printf "python3-etcd\tPatroni's etcd client\n"
     have prometheus || printf 'prometheus\ttests the scrape targets\n'
+}
+missing_for_logins() {
+    local major installed=(/usr/lib/postgresql/1[5-8]/bin/initdb) # the tests run the oldest of these
+    major=$(cut -d/ -f5 <<<"${installed[0]}")
+    have slapd || printf 'slapd\ta directory for LDAP logins\n'
+    [ -f "/usr/share/postgresql/$major/extension/pgaudit.control" ] ||
+        printf 'postgresql-%s-pgaudit\tshows that no secret reaches an audit log\n' "$major"
 }
 missing_for_wan() {
     have wirefilter || printf 'vde-wirefilter\tdelays the link between two sites\n'

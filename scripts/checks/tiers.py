@@ -17,6 +17,7 @@ FAILOVER = "failover lease sync deadman watchdog.c fence leading rejoin"
 FIRST_TIER_TESTS = {
     "PackageSystemIT": "packaging pom.xml package launch.sh install.md",
     "GettingStartedSystemIT": "packaging host ssh inventory getting-started.md etcd.md",
+    "AccessSystemIT": "access sidecar catalog login",
     "AdoptSystemIT": "handover patroni",
     "BackupsSystemIT": "backup backrest restore recovery repository job",
     "CatalogSystemIT": "catalog",

@@ -183,7 +183,7 @@ public final class AgentMain {
                         Pause.real(),
                         InstantSource.system());
                 var guardian = new DeadmanLink(new DeadmanProcess(files.deadmanSocket(), home.data(), agent), waiting);
-                var sidecars = new SidecarKeeper(home.directory(), account, waiting, troubles);
+                var sidecars = new SidecarKeeper(home, account, waiting, troubles);
                 var address = new AddressKeeper(config.instance(), dcs.addressKey(), ticker, troubles);
                 var etcd = new EtcdUpkeep(dcs.lease(), dcs.addressKey()::compacts, troubles, ticker, Pause.real());
                 var callbacks = new CallbackRunner(config.instance(), home.directory(), account, troubles);

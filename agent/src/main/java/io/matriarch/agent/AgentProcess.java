@@ -140,7 +140,7 @@ final class AgentProcess {
                 var sidecars = new SerialWorker("sidecars", SIDECAR_BACKLOG);
                 var fence = new FenceWatch(server, ticker, () -> inputs.add(new Input.Tick()));
                 var certificates = watchCertificates(snapshot::get);
-                var logins = new LoginWatch(home(), ticker, around.troubles(), inputs::add);
+                var logins = new LoginWatch(home(), ticker, around, inputs::add);
                 var primaryPort = new PrimaryPortWatch(around.troubles(), Pause.real());
                 var site = new SiteProbe(
                         home(),

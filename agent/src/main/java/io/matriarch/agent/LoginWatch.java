@@ -2,7 +2,6 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.login.internal.LoginProbe;
 import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.internal.report.FrozenPrimary;
 import io.matriarch.runtime.Pause;
@@ -15,8 +14,8 @@ final class LoginWatch implements AutoCloseable {
     private final LoginProbe probe;
     private final Thread thread;
 
-    LoginWatch(Home home, Ticker ticker, Troubles troubles, Consumer<Input> inputs) {
-        probe = new LoginProbe(home, ticker, troubles::tell);
+    LoginWatch(Home home, Ticker ticker, Around around, Consumer<Input> inputs) {
+        probe = new LoginProbe(home, ticker, around.sidecars().access(), around.troubles()::tell);
         thread = Thread.ofVirtual()
                 .name("login probe")
                 .start(() -> probe.run(

@@ -25,7 +25,7 @@ public final class AtVirtualAddress {
                                 Stream.of(settings.port()).filter(_ -> !isListenedTo(address, settings)),
                                 around.pooler().map(PoolerSpec::port).stream())
                         .filter(port -> around.services().stream().noneMatch(service -> service.port() == port))
-                        .map(port -> service(address, port)))
+                        .map(port -> service(address, port, allow(settings, port))))
                 .toList();
     }
 
@@ -36,7 +36,23 @@ public final class AtVirtualAddress {
                 .isPresent();
     }
 
-    private static ServiceSpec service(VirtualAddressSpec address, int port) {
+    /** Such a port is no more open than the declared services that lead to the same port of the primary. */
+    private static Optional<List<String>> allow(ClusterSettings settings, int port) {
+        var same = settings.around().services().stream()
+                .filter(service -> service.destinationPort() == port)
+                .filter(service -> ServiceMembers.ASKS_WHO_LEADS.contains(service.check()))
+                .map(ServiceSpec::allow)
+                .toList();
+        return same.isEmpty() || same.contains(Optional.<List<String>>empty())
+                ? Optional.empty()
+                : Optional.of(same.stream()
+                        .flatMap(Optional::stream)
+                        .flatMap(List::stream)
+                        .distinct()
+                        .toList());
+    }
+
+    private static ServiceSpec service(VirtualAddressSpec address, int port, Optional<List<String>> allow) {
         return new ServiceSpec(
                 "vip_" + port,
                 Optional.of(address.address().value()),
@@ -47,6 +63,7 @@ public final class AtVirtualAddress {
                 Optional.empty(),
                 ServiceSpec.USUAL_CONNECTIONS,
                 "roundrobin",
-                Optional.empty());
+                Optional.empty(),
+                allow);
     }
 }

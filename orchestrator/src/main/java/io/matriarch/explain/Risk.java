@@ -89,7 +89,7 @@ public record Risk(
     /**
      * A condition that would prevent or impair a failover or a restore.
      *
-     * @param severity {@code critical} if commits wait, or if it prevents an automatic failover or the writes after it, else {@code warning}
+     * @param severity {@code critical} if commits wait, an access rule is bypassed, or it prevents an automatic failover or the writes after it, else {@code warning}
      */
     @Schema("Finding")
     public record Finding(

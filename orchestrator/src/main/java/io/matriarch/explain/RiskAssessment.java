@@ -1,11 +1,13 @@
 package io.matriarch.explain;
 
+import io.matriarch.agent.internal.access.LostAccess;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LiveInputs;
 import io.matriarch.explain.internal.SiteSummary;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.failover.Timings;
+import io.matriarch.inventory.internal.access.AccessNotices;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.StandbyName;
@@ -81,7 +83,7 @@ public final class RiskAssessment {
         findClosedPort(primary);
         findMissingAgent(primary);
         findObstacles(ruling, primary);
-        live.conditions().orElse(List.of()).forEach(text -> findings.add(Risk.Finding.warning("condition", text)));
+        findConditions();
         var successor = ruling.target().filter(_ -> !state.isOutdated());
         var outage = successor.map(next -> outage(next).plus(untilAlone(ruling, primary)));
         successor.ifPresent(next -> findDrawbacks(ruling, primary, next));
@@ -110,6 +112,20 @@ public final class RiskAssessment {
                         .candidates(),
                 integrity.proof(),
                 live.site().map(SiteSummary::of));
+    }
+
+    private void findConditions() {
+        var conditions = live.conditions().orElse(List.of());
+        conditions.stream()
+                .filter(text -> !AccessNotices.isBypass(text))
+                .forEach(text -> findings.add(Risk.Finding.warning("condition", text)));
+        var roles = AccessNotices.bypassing(state, conditions);
+        if (!roles.isEmpty()) {
+            findings.add(Risk.Finding.critical(
+                    "access-rule-bypassed",
+                    "PgBouncer admits logins that the access rules refuse: %s; `matriarch apply` closes that"
+                            .formatted(LostAccess.list(roles))));
+        }
     }
 
     private void findMissingAgent(InstanceId primary) {

@@ -91,7 +91,10 @@ final class SurveyedInventory {
     private HandoverPlanner.Description describe() {
         var notes = new ArrayList<String>();
         var text = text(true);
-        if (!hasCommonRules() || !(parse(text) instanceof InventoryReading.Accepted)) {
+        // The inventory is printed, so it takes no rule with a password.
+        if (!hasCommonRules()
+                || text.contains("ldapbindpasswd")
+                || !(parse(text) instanceof InventoryReading.Accepted)) {
             text = text(false);
             notes.add(
                     "pg_hba.conf differs between hosts, or has rules that an inventory cannot express; each host keeps its own rules");

@@ -2,6 +2,7 @@ package io.matriarch.inventory;
 
 import io.matriarch.inventory.internal.variable.AccessLine;
 import io.matriarch.inventory.internal.variable.HostVariables;
+import io.matriarch.inventory.internal.variable.LdapPassword;
 import io.matriarch.inventory.internal.variable.RecordFields;
 import io.matriarch.inventory.internal.variable.TypedReader;
 import io.matriarch.inventory.internal.variable.Value;
@@ -171,7 +172,8 @@ final class AccessReader {
         var lines = new ArrayList<Line>();
         for (var item : rule.list("rules", "rules must be a list of pg_hba.conf lines")) {
             reader.text(item, AccessLine.RULE)
-                    .map(text -> text.replaceAll("\\s#.*$", "").strip())
+                    .map(text ->
+                            LdapPassword.without(text).replaceAll("\\s#.*$", "").strip())
                     .filter(text -> !text.isEmpty() && !text.startsWith("#"))
                     .flatMap(text -> AccessLine.parse(text).or(() -> reader.refuse(item, AccessLine.RULE)))
                     .ifPresent(line -> lines.addAll(resolved(item, line, ofPooler)));

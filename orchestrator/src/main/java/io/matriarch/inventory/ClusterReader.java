@@ -10,6 +10,7 @@ import io.matriarch.inventory.internal.variable.HostVariables;
 import io.matriarch.inventory.internal.variable.Identity;
 import io.matriarch.inventory.internal.variable.InventoryKey;
 import io.matriarch.inventory.internal.variable.InventoryKeys;
+import io.matriarch.inventory.internal.variable.LdapPassword;
 import io.matriarch.inventory.internal.variable.ReadingBudget;
 import io.matriarch.inventory.internal.variable.RestLogin;
 import io.matriarch.inventory.internal.variable.TypedReader;
@@ -19,6 +20,7 @@ import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.LdapAccount;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -131,6 +133,7 @@ final class ClusterReader {
         var upstream = primary.flatMap(leader -> upstreams.read(
                 leader, members, settings.read(leader.host()).settings().port()));
         var ownPasswords = primary.map(leader -> new OwnPasswords(reader).of(leader.host()));
+        var ldap = primary.map(leader -> new LdapPassword(reader, leader.host()));
         if (primary.isEmpty() || reader.findings().anyErrors()) {
             primary.ifPresent(leader -> new RestLogin(reader).readPassword(leader.host()));
             return Optional.empty();
@@ -157,14 +160,18 @@ final class ClusterReader {
                 .read(declared.passwords().size()
                         + declared.baselines().size()
                         + shared.parameters().size());
+        var spec = new ClusterSpec(
+                cluster,
+                upstream.map(from -> shared.withInterior(shared.inside().from(from)))
+                        .orElse(shared),
+                instances);
+        var passwords = new TreeMap<>(declared.passwords());
+        ldap.orElseThrow()
+                .of(spec, members.stream().map(Identity::host).toList())
+                .ifPresent(password -> passwords.put(LdapAccount.SECRET, password));
         return Optional.of(new DeclaredCluster(
-                        new ClusterSpec(
-                                cluster,
-                                upstream.map(from -> shared.withInterior(
-                                                shared.inside().from(from)))
-                                        .orElse(shared),
-                                instances),
-                        declared.passwords(),
+                        spec,
+                        passwords,
                         ownPasswords.orElseThrow(),
                         declared.backupSecrets(),
                         declared.baselines(),

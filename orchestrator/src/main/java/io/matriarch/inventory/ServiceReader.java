@@ -1,5 +1,6 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.variable.AccessLine;
 import io.matriarch.inventory.internal.variable.Identity;
 import io.matriarch.inventory.internal.variable.RecordFields;
 import io.matriarch.inventory.internal.variable.TypedReader;
@@ -14,8 +15,8 @@ import java.util.Optional;
 /** {@code pg_default_services} and {@code pg_services}: the four that every cluster has, and those of its own. */
 final class ServiceReader {
 
-    private static final List<String> ACTED_ON =
-            List.of("name", "port", "ip", "dest", "check", "selector", "backup", "maxconn", "balance", "options");
+    private static final List<String> ACTED_ON = List.of(
+            "name", "port", "ip", "dest", "check", "selector", "backup", "maxconn", "balance", "options", "allow");
 
     private static final String SUFFIX_RULE =
             "a service name must be a single word; the cluster name is added as a prefix";
@@ -138,7 +139,24 @@ final class ServiceReader {
                         .map(Math::toIntExact)
                         .orElse(ServiceSpec.USUAL_CONNECTIONS),
                 fields.get("balance").flatMap(this::balance).orElse("roundrobin"),
-                fields.get("options").flatMap(this::options)));
+                fields.get("options").flatMap(this::options),
+                fields.get("allow").filter(at -> !TypedReader.isNull(at)).map(this::networks)));
+    }
+
+    private List<String> networks(Value at) {
+        var rule = "allow must be a list of one or more addresses or networks, such as [ 10.1.0.0/16 ]";
+        var items = reader.list(at, rule);
+        if (items.isEmpty()) {
+            reader.refuse(at, rule);
+        }
+        return items.stream()
+                .flatMap(item ->
+                        reader
+                                .text(item, rule)
+                                .flatMap(AccessLine::network)
+                                .or(() -> reader.refuse(item, rule))
+                                .stream())
+                .toList();
     }
 
     /** {@code *} stands for the node's own address: its port may not be taken on others that share the machine. */

@@ -13,6 +13,7 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.internal.LdapAccount;
 import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseDetails.Creation;
@@ -130,6 +131,10 @@ final class AgentConfigs {
             } else if (role.passwordRevision() > 0) {
                 revision.get(name).ifPresent(password -> passwords.put(role.name(), password));
             }
+        }
+        if (LdapAccount.isUsedIn(profile.settings())) {
+            revision.get(SecretNames.of(LdapAccount.SECRET))
+                    .ifPresent(password -> passwords.put(LdapAccount.SECRET, password));
         }
         return passwords;
     }

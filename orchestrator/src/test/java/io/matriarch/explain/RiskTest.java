@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LiveInputs;
+import io.matriarch.inventory.Inventories;
+import io.matriarch.inventory.internal.access.AccessNotices;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.SlotReport;
@@ -52,6 +54,21 @@ class RiskTest {
 
     private static List<String> codes(Risk risk) {
         return risk.findings().stream().map(Risk.Finding::code).toList();
+    }
+
+    @Test
+    void isCriticalWhileAnAccessRuleIsBypassed() {
+        var declared = Inventories.orders(
+                "pg_users: [ { name: clerk, password: c } ]",
+                "pg_hba_rules: [ { user: clerk, addr: world, auth: deny } ]");
+        var before = aCluster().happened(new ClusterReconfigured(declared.spec().settings(), Instant.EPOCH));
+        var after = aCluster()
+                .happened(new ClusterReconfigured(
+                        AccessNotices.inForce(declared).spec().settings(), Instant.EPOCH));
+
+        assertThat(risk(before).level()).isEqualTo("critical");
+        assertThat(risk(before).findings().getFirst().message()).contains("clerk", "matriarch apply");
+        assertThat(codes(risk(after))).doesNotContain("access-rule-bypassed");
     }
 
     @Test

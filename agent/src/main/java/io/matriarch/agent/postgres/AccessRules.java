@@ -1,11 +1,14 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.internal.access.RuleFiles;
 import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.LdapPasswordFile;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.internal.LdapAccount;
 import io.matriarch.protocol.internal.defaults.DefaultParameters;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.AccessRule;
@@ -15,6 +18,7 @@ import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PrivateNetworks;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -101,13 +105,12 @@ public record AccessRules(
     static AccessRules of(ServerSettings settings, String osUser, boolean primary) {
         var self = Member.of(settings.instance(), settings.members())
                 .orElseGet(() -> new Member(settings.instance(), settings.address()));
-        return new AccessRules(
+        return of(
+                settings.cluster(),
                 settings.address(),
                 settings.members(),
-                osUser,
-                settings.cluster().inside().replicationRole(),
-                withSidecars(settings.cluster(), withOtherSite(settings.cluster())),
                 Standing.of(self, primary),
+                osUser,
                 settings.members().stream()
                         .filter(member -> settings.cluster()
                                         .declared(NamedSetting.REPLICATION_SSLMODE)
@@ -116,8 +119,48 @@ public record AccessRules(
                                         .filter(tls -> tls.demands(settings.instance(), member.instance()))
                                         .isPresent())
                         .map(Member::address)
-                        .toList(),
-                new DefaultParameters(settings.cluster()).arePigstys() ? "reject" : passwordMethod(settings.cluster()));
+                        .toList());
+    }
+
+    private static AccessRules of(
+            ClusterSettings cluster,
+            NodeAddress own,
+            List<Member> members,
+            Standing standing,
+            String osUser,
+            List<NodeAddress> encrypted) {
+        return new AccessRules(
+                own,
+                members,
+                osUser,
+                cluster.inside().replicationRole(),
+                withSidecars(cluster, withOtherSite(cluster)),
+                standing,
+                encrypted,
+                new DefaultParameters(cluster).arePigstys() ? "reject" : passwordMethod(cluster));
+    }
+
+    /**
+     * The rules from which those of an instance's PgBouncer are derived.
+     *
+     * @param inherited the pg_hba.conf of an adopted server
+     */
+    public static RuleFiles files(
+            ClusterSettings cluster, List<Member> members, Member self, boolean primary, Optional<String> inherited) {
+        var rules = of(cluster, self.address(), members, Standing.of(self, primary), "", List.of());
+        var ofPooler = cluster.around().pooler().flatMap(PoolerSpec::access).orElse(AccessSpec.NONE);
+        return new RuleFiles(
+                inherited.map(text -> rules.hostBased(text, true)).orElseGet(rules::hostBased),
+                String.join("\n", inherited.map(rules::declaredAnd).orElseGet(rules::declaredRules)),
+                String.join("\n", rules.ofPoolerClients(cluster, ofPooler)),
+                List.copyOf(rules.memberNetworks()));
+    }
+
+    /** Those of an agent's own instance. */
+    public static RuleFiles files(AgentConfig config, boolean primary, Optional<String> inherited) {
+        var self = Member.of(config.instance(), config.members())
+                .orElseGet(() -> new Member(config.instance(), config.address()));
+        return files(config.settings(), config.members(), self, primary, inherited);
     }
 
     private static String passwordMethod(ClusterSettings cluster) {
@@ -211,11 +254,7 @@ public record AccessRules(
      * @param pools whether poolers come in place of clients
      */
     String hostBased(String inherited, boolean pools) {
-        var theirs = declaredRules();
-        if (!declared.exhaustive()) {
-            theirs.add("# As they were when the cluster was adopted.");
-            theirs.addAll(inherited.lines().toList());
-        }
+        var theirs = declaredAnd(inherited);
         var rules = new ArrayList<String>();
         rules.add("# Written by Matriarch; changes made here are lost.");
         if (!trustsLocalSuperuser(theirs)) {
@@ -230,6 +269,15 @@ public record AccessRules(
             memberNetworks().forEach(network -> rules.add(rule("host", "all", "all", network, "md5")));
         }
         return String.join("\n", rules) + "\n";
+    }
+
+    private List<String> declaredAnd(String inherited) {
+        var rules = declaredRules();
+        if (!declared.exhaustive()) {
+            rules.add("# As they were when the cluster was adopted.");
+            rules.addAll(inherited.lines().toList());
+        }
+        return rules;
     }
 
     /** Then the agent needs no rule, and one for it would keep out other OS users who connect as the superuser. */
@@ -266,8 +314,9 @@ public record AccessRules(
     }
 
     private List<String> rules(AccessRule.Line line) {
+        var method = line.method() + (LdapAccount.isUsedBy(line) ? " @" + LdapPasswordFile.NAME : "");
         return networks(line).stream()
-                .map(network -> rule(line.type(), line.databases(), line.users(), network, line.method()))
+                .map(network -> rule(line.type(), line.databases(), line.users(), network, method))
                 .toList();
     }
 
@@ -279,8 +328,7 @@ public record AccessRules(
     }
 
     /**
-     * The same for the pooler, which PostgreSQL sees in place of its clients. Balancers and poolers of other members come in place of clients
-     * too, so what is declared decides about those who come by themselves.
+     * PgBouncer's file until the first {@code apply} after an upgrade from Matriarch 0.4.0. It admits every role from a member's address.
      *
      * @param console the user by whom the agent speaks to it, from this node only
      */
@@ -293,17 +341,24 @@ public record AccessRules(
         rules.add(rule("host", "all", console, "0.0.0.0/0", "reject"));
         rules.add(rule("host", "all", console, "::/0", "reject"));
         access.memberNetworks().forEach(network -> rules.add(rule("host", "all", "all", network, method)));
-        declared.rules().stream()
-                .filter(access::holds)
-                .flatMap(one -> one.lines().stream())
-                .forEach(line -> rules.addAll(access.rules(line)));
-        if (config.settings().value(NamedSetting.SITE_FORWARD).orElseThrow()) {
-            ofOtherSite(config.settings(), "all", "all").forEach(line -> rules.addAll(access.rules(line)));
-        }
-        if (!declared.exhaustive()) {
-            PrivateNetworks.ALL.forEach(network -> rules.add(rule("host", "all", "all", network, method)));
-        }
+        rules.addAll(access.ofPoolerClients(config.settings(), declared));
         return String.join("\n", rules) + "\n";
+    }
+
+    private List<String> ofPoolerClients(ClusterSettings cluster, AccessSpec ofPooler) {
+        var rules = new ArrayList<String>();
+        ofPooler.rules().stream()
+                .filter(this::holds)
+                .flatMap(one -> one.lines().stream())
+                .forEach(line -> rules.addAll(rules(line)));
+        if (cluster.value(NamedSetting.SITE_FORWARD).orElseThrow()) {
+            ofOtherSite(cluster, "all", "all").forEach(line -> rules.addAll(rules(line)));
+        }
+        if (!ofPooler.exhaustive()) {
+            PrivateNetworks.ALL.forEach(
+                    network -> rules.add(rule("host", "all", "all", network, passwordMethod(cluster))));
+        }
+        return rules;
     }
 
     /** Declared users, from private networks and from the members, whose balancers and poolers come in place of clients. */

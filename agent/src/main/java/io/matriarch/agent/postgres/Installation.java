@@ -10,6 +10,7 @@ import io.matriarch.agent.postgres.internal.parameter.DeclaredParameters;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
 import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
+import io.matriarch.agent.postgres.internal.server.LdapPasswordFile;
 import io.matriarch.agent.postgres.internal.server.MemberSettings;
 import io.matriarch.agent.postgres.internal.server.OwnerId;
 import io.matriarch.agent.postgres.internal.server.PoolerVersion;
@@ -228,6 +229,7 @@ final class Installation {
             files.configure(home.data().resolve("postgresql.conf"), text);
         }
         parameters.holds(List.copyOf(configuration.held(role).keySet()));
+        LdapPasswordFile.write(home.data(), files, settings);
         files.configure(access(), hostBased(rules, settings));
         files.configure(
                 home.data().resolve("pg_ident.conf"),
@@ -285,11 +287,12 @@ final class Installation {
     /** Writes who may connect, for what the server is now; returns whether that is something else than before. */
     synchronized boolean refreshAccess(ServerSettings settings) throws IOException {
         var wanted = hostBased(AccessRules.of(settings, account.name(), !isStandby()), settings);
+        var hasNewPassword = LdapPasswordFile.write(home.data(), files, settings);
         var changes = !Files.readString(access()).equals(wanted);
         if (changes) {
             files.write(access(), wanted);
         }
-        return changes;
+        return changes || hasNewPassword;
     }
 
     /** Writes only what the cluster itself needs: with a rule that it does not understand no server starts. */

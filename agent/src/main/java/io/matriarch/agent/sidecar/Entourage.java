@@ -1,5 +1,6 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.internal.access.HostAccess;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -11,7 +12,7 @@ public final class Entourage {
 
     /** All that shall run; a program that is not among them is stopped. */
     public static List<Sidecar> of(Situation situation) {
-        return of(situation, false, true, List.of());
+        return of(situation, false, true, List.of(), HostAccess.UNKNOWN);
     }
 
     /**
@@ -20,7 +21,11 @@ public final class Entourage {
      * @param collectors see {@link PostgresExporter#collectorsOf}
      */
     static List<Sidecar> of(
-            Situation situation, boolean preparedStatements, boolean quietFilter, List<String> collectors) {
+            Situation situation,
+            boolean preparedStatements,
+            boolean quietFilter,
+            List<String> collectors,
+            HostAccess access) {
         if (situation.retired()) {
             return List.of();
         }
@@ -30,7 +35,7 @@ public final class Entourage {
                         PostgresExporter.ofPooler(situation),
                         BackupServer.of(situation))
                 .flatMap(Optional::stream);
-        return Stream.concat(others, Pgbouncer.of(situation, preparedStatements).stream())
+        return Stream.concat(others, Pgbouncer.of(situation, preparedStatements, access).stream())
                 .toList();
     }
 }

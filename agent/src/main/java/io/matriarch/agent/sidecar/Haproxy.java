@@ -288,6 +288,7 @@ final class Haproxy {
                 "balance " + service.balance(),
                 "option httpchk",
                 "option http-keep-alive");
+        service.allow().ifPresent(networks -> allowOnly(service, networks));
         if (quietFilter) {
             // HAProxy 3.0.11 never closes a client that is still being connected when shutdown-sessions hits its
             // server.
@@ -341,6 +342,18 @@ final class Haproxy {
             // Without "option persist", HAProxy ignores the rule for a server that is marked down.
             body("option persist", "use-server %[fe_name,map(" + FALLBACK_MAP + ")] if { nbsrv eq 0 }");
         }
+    }
+
+    /** The members are let in too: their agents probe the port, and they could reach the servers directly. */
+    private void allowOnly(ServiceSpec service, List<String> networks) {
+        var members = situation.config().members().stream()
+                .map(member -> member.address().value());
+        // One to a line, because HAProxy takes only 64 words.
+        Stream.of(networks.stream(), members, service.address().stream())
+                .flatMap(sources -> sources)
+                .distinct()
+                .forEach(source -> body("acl allowed src " + source));
+        body("tcp-request connection reject unless allowed");
     }
 
     /** Whether every primary passes its check. */

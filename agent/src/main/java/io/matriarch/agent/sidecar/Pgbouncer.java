@@ -1,5 +1,7 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.internal.access.HostAccess;
+import io.matriarch.agent.internal.access.PoolerHba;
 import io.matriarch.agent.postgres.AccessRules;
 import io.matriarch.agent.postgres.PasswordLookup;
 import io.matriarch.agent.postgres.PostgresServer.Home;
@@ -56,8 +58,10 @@ final class Pgbouncer {
     private final Situation situation;
     private final PoolerSpec pooler;
     private final boolean preparedStatements;
+    private final HostAccess access;
 
-    private Pgbouncer(Situation situation, PoolerSpec pooler, boolean preparedStatements) {
+    private Pgbouncer(Situation situation, PoolerSpec pooler, boolean preparedStatements, HostAccess access) {
+        this.access = access;
         this.preparedStatements = preparedStatements;
         this.situation = situation;
         this.pooler = pooler;
@@ -65,17 +69,17 @@ final class Pgbouncer {
 
     /** None where the cluster wants none. */
     static List<Sidecar> of(Situation situation) {
-        return of(situation, false);
+        return of(situation, false, HostAccess.UNKNOWN);
     }
 
     /** @param preparedStatements whether the installed version has {@code max_prepared_statements}, and so peers too */
-    static List<Sidecar> of(Situation situation, boolean preparedStatements) {
+    static List<Sidecar> of(Situation situation, boolean preparedStatements, HostAccess access) {
         return situation
                 .config()
                 .settings()
                 .around()
                 .pooler()
-                .map(spec -> new Pgbouncer(situation, spec, preparedStatements))
+                .map(spec -> new Pgbouncer(situation, spec, preparedStatements, access))
                 .map(both -> List.of(both.toOwnServer(), both.toLeader()))
                 .orElse(List.of());
     }
@@ -148,9 +152,7 @@ final class Pgbouncer {
         files.put(CONFIGURATION, configuration(connection, hop, settings) + peers(port));
         files.put("users.txt", users());
         var leads = name.equals(OF_LEADER) || situation.leader().equals(Optional.of(config.instance()));
-        files.put(
-                "hba.conf",
-                AccessRules.ofPooler(config, pooler.access().orElse(AccessSpec.NONE), leads, PoolerConsole.USER));
+        files.put("hba.conf", accessRules(leads, hop));
         return new Sidecar(
                 name,
                 "pgbouncer",
@@ -160,6 +162,21 @@ final class Pgbouncer {
                 new Reload.Console(socket(port), listenAddresses()),
                 Optional.of(Probe.postgres(config.address().value(), port)),
                 orders);
+    }
+
+    private String accessRules(boolean leads, Hop hop) {
+        var config = situation.config();
+        if (!PoolerHba.isInForce(config.settings())) {
+            return AccessRules.ofPooler(config, pooler.access().orElse(AccessSpec.NONE), leads, PoolerConsole.USER);
+        }
+        var lags = Member.delay(config.instance(), config.members(), config.settings())
+                        .isPresent()
+                || Member.isNostream(config.instance(), config.members());
+        return PoolerHba.of(
+                AccessRules.files(config, leads, access.inherited()),
+                config.settings(),
+                lags && hop != Hop.SERVER ? access.catalog().outdated() : access.catalog(),
+                PoolerConsole.USER);
     }
 
     /**

@@ -1,11 +1,13 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.internal.access.PoolerHba;
 import io.matriarch.agent.postgres.Certificate;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.TlsConfig;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.spec.AccessRule;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.Encryption;
@@ -13,6 +15,7 @@ import io.matriarch.protocol.spec.SslMode;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** TLS of a PgBouncer: towards its clients, and towards the pooler of another member. */
 record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
@@ -50,6 +53,7 @@ record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
                 // clients.
                 settings.put("client_tls_ca_file", ROOTS);
             }
+            clientRoots().ifPresent(file -> settings.put("client_tls_ca_file", file));
         }
         var mode = towards(server, clients);
         settings.put("server_tls_sslmode", mode.word());
@@ -62,6 +66,19 @@ record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
             settings.put("server_fast_close", "0");
         }
         return settings;
+    }
+
+    /** A {@code cert} rule of the pooler trusts the same CA as one of PostgreSQL. */
+    private Optional<String> clientRoots() {
+        return Optional.ofNullable(config.settings().parameters().get("ssl_ca_file"))
+                .filter(file -> file.matches("/[\\w./@+-]+") && PoolerHba.isInForce(config.settings()))
+                .filter(_ -> lines().anyMatch(line -> line.method().equals("cert")));
+    }
+
+    private Stream<AccessRule.Line> lines() {
+        return pooler.access().stream()
+                .flatMap(access -> access.rules().stream())
+                .flatMap(rule -> rule.lines().stream());
     }
 
     /** As strict as replication between the sites. */
@@ -90,10 +107,7 @@ record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
 
     /** A rule for encrypted connections would match nobody if TLS were not offered. */
     private Encryption towardsClients() {
-        var hasRule = pooler.access().stream()
-                        .flatMap(access -> access.rules().stream())
-                        .flatMap(rule -> rule.lines().stream())
-                        .anyMatch(line -> line.type().equals("hostssl"))
+        var hasRule = lines().anyMatch(line -> line.type().equals("hostssl"))
                 || (SitePair.isIn(config.settings())
                         && config.settings()
                                 .value(NamedSetting.UPSTREAM_SSLMODE)

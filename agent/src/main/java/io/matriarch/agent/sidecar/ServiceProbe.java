@@ -222,6 +222,8 @@ final class ServiceProbe {
                 .with("sslmode", encrypts ? "prefer" : "disable")
                 .to(database.orElse("postgres"))
                 .problem()
+                // PgBouncer's answer if its rules refuse this user. That shows as much as its request for a password.
+                .filter(why -> !why.endsWith("login rejected"))
                 .map("a login fails: %s"::formatted)
                 .or(() -> pooler.filter(_ -> up.contains(config.instance().value()))
                         .flatMap(spec -> held(spec, service)));

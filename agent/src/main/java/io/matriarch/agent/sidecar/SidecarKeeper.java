@@ -1,9 +1,12 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.internal.access.AccessWatch;
 import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.server.PoolerVersion;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
 import io.matriarch.protocol.spec.PoolMode;
 import java.io.IOException;
@@ -41,6 +44,7 @@ public final class SidecarKeeper implements AutoCloseable {
     private final RecentSockets sockets;
     private final FormerPrimaryProbe formerPrimary;
     private final Routing routing;
+    private final AccessWatch access;
     private Optional<PoolerVersion> pooler = Optional.empty();
     private Optional<HaproxyVersion> haproxy = Optional.empty();
     private volatile List<String> collectors = List.of();
@@ -54,7 +58,23 @@ public final class SidecarKeeper implements AutoCloseable {
      * @param account whose programs they are
      */
     public SidecarKeeper(Path directory, OsAccount account, Waiting waiting, Troubles troubles) {
-        this.directory = directory;
+        this(
+                new Home(
+                        directory,
+                        directory.resolve("data"),
+                        directory.resolve("sockets"),
+                        directory.resolve("logs"),
+                        directory.resolve("quarantine"),
+                        List.of()),
+                account,
+                waiting,
+                troubles);
+    }
+
+    /** For an instance whose data directory can be anywhere. */
+    public SidecarKeeper(Home home, OsAccount account, Waiting waiting, Troubles troubles) {
+        this.directory = home.directory();
+        this.access = new AccessWatch(home, new ServerFiles(account), waiting.ticker(), troubles::tell, this::redirect);
         this.account = account;
         this.waiting = waiting;
         this.troubles = troubles;
@@ -129,6 +149,15 @@ public final class SidecarKeeper implements AutoCloseable {
             collectors = found;
             situation.ifPresent(this::direct);
         }
+    }
+
+    /** PgBouncer's access rules follow what it reads. */
+    public AccessWatch access() {
+        return access;
+    }
+
+    private synchronized void redirect() {
+        situation.ifPresent(this::direct);
     }
 
     private void direct(Situation next) {
@@ -220,7 +249,8 @@ public final class SidecarKeeper implements AutoCloseable {
                 withDrain(now),
                 pooler.filter(PoolerVersion::tracksPreparedStatements).isPresent(),
                 haproxy.map(HaproxyVersion::takesFilter).orElse(true),
-                collectors);
+                collectors,
+                access.current());
     }
 
     /**

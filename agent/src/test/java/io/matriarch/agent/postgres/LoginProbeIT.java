@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.internal.access.AccessWatch;
 import io.matriarch.agent.login.internal.LoginProbe;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Signal;
@@ -45,7 +46,11 @@ class LoginProbeIT {
     private final Map<String, String> conditions = new TreeMap<>();
     private final AtomicLong nanos = new AtomicLong();
     private final LoginProbe probe = new LoginProbe(
-            member.home(), nanos::get, (name, text) -> conditions.compute(name, (_, _) -> text.orElse(null)));
+            member.home(),
+            nanos::get,
+            new AccessWatch(
+                    member.home(), new ServerFiles(OsAccount.ofThisProcess()), nanos::get, (_, _) -> {}, () -> {}),
+            (name, text) -> conditions.compute(name, (_, _) -> text.orElse(null)));
     private long started;
 
     @BeforeEach

@@ -453,9 +453,17 @@ public record NamedSetting<T>(
             "a list such as db1.example.com=10.10.10.11",
             matching(".+"));
 
+    public static final NamedSetting<Boolean> POOLER_FOLLOWS_RULES = declare(
+            "pooler_follows_rules",
+            "false",
+            "Whether PgBouncer's access rules are derived from PostgreSQL's. Each apply sets it.",
+            "true or false",
+            NamedSetting::flag);
+
     /** False for one that the orchestrator sets, and that an inventory cannot declare. */
     public boolean isInventoryKey() {
-        return !List.of(SECRETS_REVISION, MEMBER_NAMES, HOST_NAMES, SITE_RECORD).contains(this);
+        return !List.of(SECRETS_REVISION, MEMBER_NAMES, HOST_NAMES, SITE_RECORD, POOLER_FOLLOWS_RULES)
+                .contains(this);
     }
 
     /** Whether all members have the cluster's value, because each has to know what the others do. */
@@ -494,7 +502,8 @@ public record NamedSetting<T>(
                         SITE_HOSTS,
                         SITE_PORT,
                         SITE_FORWARD,
-                        SITE_RECORD)
+                        SITE_RECORD,
+                        POOLER_FOLLOWS_RULES)
                 .contains(this);
     }
 

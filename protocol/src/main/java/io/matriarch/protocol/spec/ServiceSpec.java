@@ -1,6 +1,8 @@
 package io.matriarch.protocol.spec;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.Require;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,6 +19,7 @@ import java.util.Optional;
  * @param maxConnections of each member
  * @param balance HAProxy's algorithm, such as roundrobin or leastconn
  * @param options HAProxy's server options in place of the derived ones
+ * @param allow the networks whose clients HAProxy accepts, besides the members; all when absent
  */
 public record ServiceSpec(
         String suffix,
@@ -28,7 +31,8 @@ public record ServiceSpec(
         Optional<String> backup,
         int maxConnections,
         String balance,
-        Optional<String> options) {
+        Optional<String> options,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> allow) {
 
     /** Everybody. */
     public static final String ALL = "[]";
@@ -39,5 +43,32 @@ public record ServiceSpec(
     public ServiceSpec {
         Require.that(suffix.matches("[a-zA-Z0-9_-]{1,63}"), "'%s': a service suffix must be a single word", suffix);
         Require.that(check.matches("/[!-~]*"), "'%s': a health check must be a URL path, such as /primary", check);
+        allow = allow.map(List::copyOf);
+    }
+
+    /** One that is open to every network. */
+    public ServiceSpec(
+            String suffix,
+            Optional<String> address,
+            int port,
+            int destinationPort,
+            String check,
+            String selector,
+            Optional<String> backup,
+            int maxConnections,
+            String balance,
+            Optional<String> options) {
+        this(
+                suffix,
+                address,
+                port,
+                destinationPort,
+                check,
+                selector,
+                backup,
+                maxConnections,
+                balance,
+                options,
+                Optional.empty());
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.agent.login.internal;
 
+import io.matriarch.agent.internal.access.AccessWatch;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -35,6 +36,7 @@ public final class LoginProbe {
     private final Home home;
     private final DirectLogin direct;
     private final PooledUsers users;
+    private final AccessWatch access;
     private final Ticker ticker;
     private final BiConsumer<String, Optional<String>> conditions;
     private volatile Optional<Server> server = Optional.empty();
@@ -49,7 +51,8 @@ public final class LoginProbe {
     /** The server that was given up since the last login. If its successor accepts none either, a restart is no remedy. */
     private Optional<Long> givenUp = Optional.empty();
 
-    public LoginProbe(Home home, Ticker ticker, BiConsumer<String, Optional<String>> conditions) {
+    public LoginProbe(Home home, Ticker ticker, AccessWatch access, BiConsumer<String, Optional<String>> conditions) {
+        this.access = access;
         this.home = home;
         this.direct = new DirectLogin(home);
         this.users = new PooledUsers(home, ticker);
@@ -81,7 +84,10 @@ public final class LoginProbe {
             while (true) {
                 var interval =
                         server.map(now -> interval(now.config().settings())).orElse(Duration.ofSeconds(1));
-                pause.pause(killAt.isPresent() ? interval.dividedBy(4) : interval);
+                pause.pause(
+                        killAt.isPresent()
+                                ? interval.dividedBy(4)
+                                : interval.dividedBy(access.wantsReadingSoon() ? 2 : 1));
                 try {
                     server.ifPresent(now -> probe(now).ifPresent(cause -> kill.accept(now, cause)));
                 } catch (RuntimeException bug) {
@@ -98,6 +104,7 @@ public final class LoginProbe {
         var config = probed.config();
         var limit = Deadline.in(config.settings().rto().dividedBy(2), ticker);
         var failure = direct.attempt(config, interval(config.settings()), connection -> {
+            access.read(connection, config);
             if (probed.hasDeclaredRoles()) {
                 users.read(connection, config);
             }

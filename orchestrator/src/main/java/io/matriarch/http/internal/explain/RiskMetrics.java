@@ -131,7 +131,7 @@ public final class RiskMetrics {
             case "slots-not-ready" -> "slots";
             // The exporter's figures have alerts of their own.
             case "wraparound" -> "";
-            case "condition", "clock-differs" -> "condition";
+            case "condition", "clock-differs", "access-rule-bypassed" -> "condition";
             case "backup-old", "no-backup", "not-archived", "archive-failing", "archive-behind", "backup-damaged" ->
                 "backup";
             case "archive-gap" -> "archive-gap";

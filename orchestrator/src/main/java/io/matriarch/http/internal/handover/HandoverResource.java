@@ -36,6 +36,7 @@ import io.matriarch.inventory.ApplyPlan;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.Inventory;
 import io.matriarch.inventory.TlsDefaults;
+import io.matriarch.inventory.internal.access.AccessNotices;
 import io.matriarch.inventory.internal.variable.Declarations;
 import io.matriarch.lease.internal.admin.ClusterLogin;
 import io.matriarch.protocol.access.Attribution;
@@ -228,7 +229,8 @@ public final class HandoverResource {
                 name,
                 ClusterState.unknown(name)
                         .evolve(new ClusterRegistered(name, ClusterSettings.defaults(), clock.instant())));
-        return TlsDefaults.decided(alone, current).cluster(name).orElseThrow();
+        return AccessNotices.inForce(
+                TlsDefaults.decided(alone, current).cluster(name).orElseThrow());
     }
 
     private CompletionStage<HttpResponse> release(Call call) {

@@ -5,6 +5,7 @@ import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.LiveInputs;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.catalog.CatalogDecisions;
 import io.matriarch.cluster.internal.catalog.CatalogPlans;
@@ -42,6 +43,7 @@ import io.matriarch.inventory.InventoryReading;
 import io.matriarch.inventory.PlanStep;
 import io.matriarch.inventory.SecretSource;
 import io.matriarch.inventory.internal.HostLookup;
+import io.matriarch.inventory.internal.access.AccessNotices;
 import io.matriarch.inventory.internal.discard.ApplyDestructions;
 import io.matriarch.inventory.yaml.YamlReader;
 import io.matriarch.lease.EtcdChoice;
@@ -243,10 +245,15 @@ public final class ApplyResource {
 
     private CompletionStage<Inventory> withDefaults(Inventory declared, List<ClusterView> views, String after) {
         var current = states(views);
+        var conditions = new TreeMap<ClusterName, List<String>>();
+        views.forEach(view -> view.live()
+                .flatMap(LiveInputs::conditions)
+                .ifPresent(all -> conditions.put(view.state().name(), all)));
         return repositories
                 .map(probes -> probes.expiringByDefault(declared, current, after))
                 .orElseGet(() -> CompletableFuture.completedStage(Set.of()))
-                .thenApply(wouldExpire -> declared.withDefaults(current, wouldExpire));
+                .thenCompose(wouldExpire -> journal.async(
+                        () -> AccessNotices.decided(declared.withDefaults(current, wouldExpire), current, conditions)));
     }
 
     private static SortedMap<ClusterName, ClusterState> states(List<ClusterView> views) {

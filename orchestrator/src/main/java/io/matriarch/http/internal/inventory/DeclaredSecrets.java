@@ -11,6 +11,7 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.LdapAccount;
 import io.matriarch.protocol.internal.backup.BackrestOptions;
 import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.protocol.spec.BackupSpec;
@@ -80,7 +81,8 @@ public final class DeclaredSecrets {
         var owners = new ArrayList<String>();
         declared.passwords().keySet().stream()
                 .filter(role -> changed.contains(SecretNames.of(role)))
-                .forEach(role -> owners.add(role.value()));
+                .forEach(
+                        role -> owners.add(role.equals(LdapAccount.SECRET) ? "the LDAP search account" : role.value()));
         changed.stream()
                 .filter(name -> name.startsWith(SecretNames.backup("")))
                 .map(name -> REPOSITORIES.get(name.startsWith(SecretNames.backup(BackrestOptions.prefix(2))) ? 1 : 0))

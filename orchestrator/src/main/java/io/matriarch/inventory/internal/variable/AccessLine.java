@@ -21,7 +21,7 @@ public final class AccessLine {
     public static final String RULE =
             "a pg_hba.conf line must have a type, databases, users, a network (unless the type is local) and one"
                     + " of the methods trust, reject, scram-sha-256, md5, password, ident, peer, cert, pam, gss, ldap"
-                    + " (without a password option; an option's value with a comma, # or backslash needs double quotes)";
+                    + " (an option's value with a comma, # or backslash needs double quotes)";
 
     private static final List<String> TYPES =
             List.of("local", "host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc");

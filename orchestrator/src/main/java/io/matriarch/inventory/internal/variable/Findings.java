@@ -160,7 +160,8 @@ public final class Findings {
         return switch (scalar.kind()) {
             case NULL -> "null";
             case ENCRYPTED -> "(encrypted)";
-            case STRING, INTEGER, DECIMAL, BOOLEAN, TIMESTAMP -> shortened(scalar.text());
+            case STRING, INTEGER, DECIMAL, BOOLEAN, TIMESTAMP ->
+                shortened(scalar.text().replaceFirst("(?is)(ldapbindpass\\w*).*", "$1=***"));
         };
     }
 

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /**
  * What follows {@code ldap} in a line of pg_hba.conf. A line that PostgreSQL does not take keeps a server from starting, so it has to be
- * whole; and a password in it would stand in the journal.
+ * whole. {@link LdapPassword} has taken the password out before.
  *
  * @see <a href="https://www.postgresql.org/docs/15/auth-ldap.html">LDAP authentication</a>
  */
@@ -15,7 +15,12 @@ final class LdapOptions {
     private static final List<String> OF_A_BIND = List.of("ldapprefix", "ldapsuffix");
 
     /** The user is looked for, and then logs in as who was found. */
-    private static final List<String> OF_A_SEARCH = List.of("ldapbasedn", "ldapsearchattribute", "ldapsearchfilter");
+    private static final List<String> OF_A_SEARCH =
+            List.of("ldapbasedn", "ldapsearchattribute", "ldapsearchfilter", "ldapbinddn");
+
+    /** The server, the base, and optionally the attribute, the scope and the filter (RFC 4516). */
+    private static final String URL =
+            "ldaps?://[\\w.-]+(:[0-9]{1,5})?/[^?%]+(\\?[\\w-]*(\\?(base|one|sub)?(\\?[^?%]+)?)?)?";
 
     private LdapOptions() {}
 
@@ -27,6 +32,13 @@ final class LdapOptions {
             if (parts.length != 2 || values.put(parts[0], parts[1].replace("\"", "")) != null) {
                 return false;
             }
+        }
+        var url = values.remove("ldapurl");
+        if (url != null) {
+            return url.matches(URL)
+                    && !url.matches("[^?]*\\?[^?]+\\?[^?]*\\?.+") // an attribute and a filter
+                    && List.of("ldapbinddn", "ldaptls").containsAll(values.keySet())
+                    && values.getOrDefault("ldaptls", "0").matches("[01]");
         }
         var binds = values.keySet().stream().anyMatch(OF_A_BIND::contains);
         var searches = values.containsKey("ldapbasedn");

@@ -35,7 +35,7 @@ import org.postgresql.util.PasswordUtil;
 public final class RoleConvergence {
 
     /** Roles that declared ones are usually members of, with what they are members of themselves. */
-    private static final SortedMap<RoleName, List<RoleName>> BUILT_IN = builtIn();
+    public static final SortedMap<RoleName, List<RoleName>> BUILT_IN = builtIn();
 
     private static final List<RoleName> OWN = List.of(new RoleName(Configuration.SUPERUSER), Interior.USUAL_REPLICATOR);
 
@@ -341,7 +341,7 @@ public final class RoleConvergence {
         var named = new TreeMap<RoleName, List<RoleName>>();
         roles.forEach((role, groups) ->
                 named.put(new RoleName(role), groups.stream().map(RoleName::new).toList()));
-        return named;
+        return Collections.unmodifiableSortedMap(named);
     }
 
     /** The declared passwords; with {@code pg_pwd_enc: md5}, their hashes. The exporters' role keeps SCRAM. */

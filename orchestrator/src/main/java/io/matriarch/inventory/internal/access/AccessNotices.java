@@ -1,0 +1,185 @@
+package io.matriarch.inventory.internal.access;
+
+import io.matriarch.agent.internal.access.LostAccess;
+import io.matriarch.agent.internal.access.PoolerHba;
+import io.matriarch.agent.internal.access.RoleCatalog;
+import io.matriarch.agent.internal.access.RuleFiles;
+import io.matriarch.agent.internal.access.ServiceGaps;
+import io.matriarch.agent.postgres.AccessRules;
+import io.matriarch.inventory.DeclaredCluster;
+import io.matriarch.inventory.Inventory;
+import io.matriarch.inventory.InventoryNotice;
+import io.matriarch.inventory.internal.variable.Declarations;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.PoolerSpec;
+import io.matriarch.protocol.spec.ServiceSpec;
+import io.matriarch.service.AtVirtualAddress;
+import io.matriarch.service.ServiceMembers;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Puts PgBouncer's derived rules in force with each {@code apply}, and says what follows from them. It knows only declared roles and rules.
+ * The agents add what their servers have.
+ */
+public final class AccessNotices {
+
+    /** The rules of an instance while it is the primary, or while it is not. */
+    private record Standing(RuleFiles files, ClusterSettings settings, boolean primary) {}
+
+    private AccessNotices() {}
+
+    /**
+     * @param current every cluster that was ever registered, whatever its lifecycle
+     * @param conditions what their agents report
+     */
+    public static Inventory decided(
+            Inventory inventory, Map<ClusterName, ClusterState> current, Map<ClusterName, List<String>> conditions) {
+        var clusters = new TreeMap<ClusterName, DeclaredCluster>();
+        var notices = new ArrayList<>(inventory.notices());
+        inventory.clusters().forEach((name, declared) -> {
+            clusters.put(name, inForce(declared));
+            // First, because the command line shows only so many.
+            Optional.ofNullable(current.get(name))
+                    .flatMap(state -> transition(declared.spec(), state, conditions.getOrDefault(name, List.of())))
+                    .ifPresent(sentence -> notices.addFirst(notice(name, sentence)));
+            gaps(declared.spec()).forEach(sentence -> notices.add(notice(name, sentence)));
+        });
+        return new Inventory(inventory.file(), clusters, inventory.etcdEndpoints(), notices);
+    }
+
+    private static Optional<String> transition(ClusterSpec declared, ClusterState state, List<String> conditions) {
+        if (!isBehind(state)) {
+            return Optional.empty();
+        }
+        var lost = losing(declared, state);
+        var others = new TreeSet<>(reported(conditions));
+        others.removeAll(lost);
+        others.removeAll(bypassing(state, List.of()));
+        return Optional.of("PgBouncer follows the access rules and locked roles from now on; "
+                + (lost.isEmpty()
+                        ? "no declared rule takes access from a declared role"
+                        : "these lose access through it: " + LostAccess.list(lost))
+                + (others.isEmpty()
+                        ? ""
+                        : "; unless a new rule admits them, these lose access: " + LostAccess.list(others)));
+    }
+
+    public static DeclaredCluster inForce(DeclaredCluster declared) {
+        var settings = declared.spec().settings();
+        if (settings.around().pooler().isEmpty()) {
+            return declared;
+        }
+        var named = new TreeMap<>(settings.named().orElseGet(TreeMap::new));
+        named.put(NamedSetting.POOLER_FOLLOWS_RULES.key(), "true");
+        return Declarations.with(declared, settings.withNamed(named));
+    }
+
+    /** Who loses access if {@code declared} is the first apply since PgBouncer's rules are derived. */
+    public static SortedSet<String> losing(ClusterSpec declared, ClusterState state) {
+        return isBehind(state) ? lost(declared.settings(), declared.instances()) : new TreeSet<>();
+    }
+
+    /** Who gets past a rule now, by the declaration and by the agents' conditions. */
+    public static SortedSet<String> bypassing(ClusterState state, List<String> conditions) {
+        var roles = new TreeSet<String>();
+        if (isBehind(state)) {
+            var instances = state.instances().values().stream().map(InstanceState::spec);
+            roles.addAll(lost(state.settings(), instances.toList()));
+            roles.addAll(reported(conditions));
+        }
+        return roles;
+    }
+
+    /** Whether an agent's condition says that somebody gets past a rule. */
+    public static boolean isBypass(String condition) {
+        return condition.contains(": " + LostAccess.CONDITION);
+    }
+
+    /** The agents also know undeclared roles, and the rules that a server was adopted with. */
+    private static List<String> reported(List<String> conditions) {
+        return conditions.stream()
+                .filter(AccessNotices::isBypass)
+                .map(text -> text.substring(text.indexOf(LostAccess.CONDITION) + LostAccess.CONDITION.length()))
+                .flatMap(names -> Stream.of(names.split(", ", -1)))
+                .toList();
+    }
+
+    private static boolean isBehind(ClusterState state) {
+        return Declarations.isThere(state)
+                && state.settings().around().pooler().isPresent()
+                && !PoolerHba.isInForce(state.settings());
+    }
+
+    private static SortedSet<String> lost(ClusterSettings settings, List<InstanceSpec> instances) {
+        var lost = new TreeSet<String>();
+        standings(settings, instances)
+                .forEach(one -> lost.addAll(LostAccess.of(one.files(), one.settings(), RoleCatalog.UNKNOWN)));
+        return lost;
+    }
+
+    private static List<String> gaps(ClusterSpec spec) {
+        var around = spec.settings().around();
+        if (around.balancer().isEmpty()) {
+            return List.of();
+        }
+        var services = Stream.concat(around.services().stream(), AtVirtualAddress.of(spec.settings()).stream())
+                .toList();
+        var gaps = new ServiceGaps();
+        for (var one : standings(spec.settings(), spec.instances())) {
+            gaps.add(
+                    one.files(),
+                    one.settings(),
+                    services.stream()
+                            .filter(service -> leadsTo(service, one.primary()))
+                            .toList());
+        }
+        return gaps.sentences();
+    }
+
+    private static boolean leadsTo(ServiceSpec service, boolean primary) {
+        return primary
+                ? !ServiceMembers.isForReplicasAlone(service)
+                : !ServiceMembers.ASKS_WHO_LEADS.contains(service.check());
+    }
+
+    /** One instance stands for all that have the same rules. Without any rule, nothing differs between the ports. */
+    private static List<Standing> standings(ClusterSettings cluster, List<InstanceSpec> instances) {
+        var members = instances.stream().map(Member::of).toList();
+        var seen = new LinkedHashSet<List<Object>>();
+        var standings = new ArrayList<Standing>();
+        for (var instance : instances) {
+            var settings = instance.settingsIn(cluster);
+            var rules = List.of(
+                    settings.inside().access(), settings.around().pooler().flatMap(PoolerSpec::access));
+            var kind = List.of(instance.role(), instance.tags().map(InstanceTags::offlineQuery));
+            for (var primary : instance.role().mayLead() ? List.of(true, false) : List.of(false)) {
+                if (rules.stream().anyMatch(Optional::isPresent) && seen.add(List.of(rules, kind, primary))) {
+                    var files = AccessRules.files(settings, members, Member.of(instance), primary, Optional.empty());
+                    standings.add(new Standing(files, settings, primary));
+                }
+            }
+        }
+        return standings;
+    }
+
+    private static InventoryNotice notice(ClusterName cluster, String sentence) {
+        return new InventoryNotice(
+                InventoryNotice.Kind.ADJUSTED, cluster + ".pg_hba_rules", 0, cluster + ": " + sentence);
+    }
+}
