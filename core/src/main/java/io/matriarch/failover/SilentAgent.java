@@ -36,14 +36,21 @@ record SilentAgent(ClusterState state, Leadership leader, Observations seen, Tim
     /** Clients wait during a freeze, so the time that an earlier decider has waited counts too. */
     boolean isFrozenTooLong() {
         var since = state.suspicion().map(Suspicion::lastWellAt).orElse(now);
-        return (hasLasted(since, timeout()) || isLeaseLongExpired())
-                && (!isAboutToThaw() || hasLasted(since, state.settings().rto().minus(timings.silence())));
+        return (hasLasted(since, timeout()) || isLeaseLongExpired()) && !isAboutToThaw(since);
     }
 
-    /** An agent that has just come back, or has just got the leader key again, thaws as soon as a standby could be promoted. */
-    private boolean isAboutToThaw() {
-        var hasReturned = !hasLasted(primary().contact().since(), timings.tolerance());
-        var hasKeyAgain = seen.isHeldBy(leader.instance()) && !hasLasted(seen.keySince(), timings.silence());
+    /**
+     * An agent that has just come back thaws as soon as a standby could be promoted, so it gets half of the time for a promotion. One that
+     * has the leader key again needs only a moment.
+     */
+    private boolean isAboutToThaw(Instant frozenSince) {
+        var attached = primary().contact().since();
+        var hasReturned = attached.isAfter(seen.startedAt().plus(timings.tolerance()))
+                && !hasLasted(attached, timings.tolerance())
+                && !hasLasted(frozenSince, timeout().plus(timings.promotion().dividedBy(2)));
+        var hasKeyAgain = seen.isHeldBy(leader.instance())
+                && !hasLasted(seen.keySince(), timings.silence())
+                && !hasLasted(frozenSince, state.settings().rto().minus(timings.silence()));
         return primary().isAttached() && (hasReturned || hasKeyAgain);
     }
 

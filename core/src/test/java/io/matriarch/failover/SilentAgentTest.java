@@ -85,14 +85,14 @@ class SilentAgentTest {
     }
 
     @Test
-    void anAgentThatReturnsAtTheLastMomentHasWhatAFailoverLeavesOfPgRto() {
+    void anAgentThatReturnsAtTheLastMomentHasHalfTheTimeOfAPromotion() {
         var scene = aCluster();
         var frozen =
                 FrozenPrimary.report(scene.seen().node(instance(1)).postgres().orElseThrow());
         expired(scene.agentVanishes(1).agentVanishes(2).agentVanishes(3)).react();
 
         scene.after(ofSeconds(12)).attached(1).attached(2).attached(3);
-        scene.after(ofSeconds(4)).report(1, frozen, Optional.empty());
+        scene.after(ofSeconds(1)).report(1, frozen, Optional.empty());
         assertThat(probed(scene, 1, Result.ACCEPTED)).isEqualTo("primary-frozen");
         assertThat(probed(scene.report(1, frozen, Optional.empty()), 1, Result.ACCEPTED))
                 .isEqualTo("Promote");
