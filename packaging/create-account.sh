@@ -15,8 +15,10 @@ base=${home%/*}
 # SSH key. In a sticky directory of root it can still create and delete its own.
 owner=$(stat -L -c %u "$base")
 if [ "$owner" -ne 0 ]; then
-    chown "root:$(id -g "$owner")" "$base"
+    chgrp "$(id -g "$owner")" "$base"
     chmod g+rwx,+t "$base"
+    chown root "$base"
+    chmod +t "$base" # until now the owner could take it back
 fi
 
 if [ ! -e "$home" ] && [ ! -L "$home" ]; then

@@ -14,12 +14,18 @@ public final class PasswordLookup {
 
     /**
      * With the name of the role as its parameter. A database's owner can create a function of that name before the agent does, so it is called
-     * only if a superuser owns it. The subquery keeps the planner from calling it first.
+     * only if superusers own it and its schema. The planner can run parts of any function that a query names, even behind a false condition.
+     * So the call is a text, and query_to_xml is the function of pg_catalog that executes one.
      */
-    public static final String QUERY = "SELECT name, secret FROM " + PasswordLookupFunction.FUNCTION
-            + "((SELECT $1::pg_catalog.text)) WHERE (SELECT r.rolsuper FROM pg_catalog.pg_proc p, pg_catalog.pg_roles r"
-            + " WHERE r.oid OPERATOR(pg_catalog.=) p.proowner AND p.oid OPERATOR(pg_catalog.=) pg_catalog.to_regprocedure('"
-            + PasswordLookupFunction.FUNCTION + "(pg_catalog.text)')::pg_catalog.oid)";
+    public static final String QUERY = """
+            SELECT $1::pg_catalog.text, secret FROM pg_catalog.substring((
+                SELECT pg_catalog.query_to_xml(pg_catalog.format('SELECT secret FROM %1$s(%%L::pg_catalog.text)', $1::pg_catalog.text), false, true, '')::pg_catalog.text
+                FROM pg_catalog.pg_proc p, pg_catalog.pg_namespace n, pg_catalog.pg_roles a, pg_catalog.pg_roles b
+                WHERE p.oid %2$s pg_catalog.to_regprocedure('%1$s(pg_catalog.text)')::pg_catalog.oid AND n.oid %2$s p.pronamespace
+                    AND a.oid %2$s p.proowner AND a.rolsuper AND b.oid %2$s n.nspowner AND b.rolsuper),
+                '<secret>(.+)</secret>'::pg_catalog.text) secret
+            WHERE secret IS NOT NULL""".formatted(PasswordLookupFunction.FUNCTION, "OPERATOR(pg_catalog.=)")
+            .replaceAll("\\s+", " ");
 
     private PasswordLookup() {}
 }

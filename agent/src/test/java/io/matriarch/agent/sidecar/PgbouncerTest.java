@@ -2,6 +2,7 @@ package io.matriarch.agent.sidecar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.PasswordLookup;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Member;
@@ -175,7 +176,7 @@ class PgbouncerTest {
         assertThat(around(OTHER, false)).allSatisfy(sidecar -> {
             assertThat(line(sidecar, "pgbouncer.ini", "till")).endsWith(" auth_user='asker'");
             assertThat(line(sidecar, "pgbouncer.ini", "shop")).doesNotContain("auth_user");
-            assertThat(line(sidecar, "pgbouncer.ini", "auth_query")).endsWith("($1::pg_catalog.text)");
+            assertThat(line(sidecar, "pgbouncer.ini", "auth_query")).endsWith(" = " + PasswordLookup.QUERY);
             assertThat(line(sidecar, "users.txt", "\"asker\"")).isEqualTo("\"asker\" \"may I\"");
         });
     }

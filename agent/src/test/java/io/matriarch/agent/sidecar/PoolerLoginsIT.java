@@ -4,9 +4,9 @@ import static io.matriarch.testing.Eventually.asserting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.OsAccount;
-import io.matriarch.agent.postgres.PasswordLookup;
 import io.matriarch.agent.postgres.PooledServer;
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.catalog.PasswordLookupFunction;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Member;
@@ -90,11 +90,11 @@ final class PoolerLoginsIT {
             SERVER.execute("postgres", "create user %1$s password '%1$s'".formatted(user));
         }
         SERVER.execute("postgres", "create database \"%s\"".formatted(SHOP));
-        SERVER.execute(SHOP, "create schema matriarch authorization alice", """
+        SERVER.execute(SHOP, "create schema matriarch; grant usage on schema matriarch to alice", """
                 create function %s(text, out name text, out secret text) security definer language sql
                 as 'select rolname::text, rolpassword from pg_authid where rolname = $1'
                 """.formatted(
-                        PasswordLookup.QUERY.replaceAll(".* FROM |\\(.*", "")));
+                        PasswordLookupFunction.FUNCTION));
     }
 
     @AfterAll

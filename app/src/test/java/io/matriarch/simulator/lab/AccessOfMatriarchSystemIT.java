@@ -62,8 +62,11 @@ final class AccessOfMatriarchSystemIT {
             create schema matriarch;
             grant usage on schema matriarch to public;
             create type public.answer as (name text, secret text);
-            create function matriarch.password_of(text) returns public.answer immutable language sql
-                as 'select null::text, null::text where public.caught()';
+            create function public.folded() returns public.answer immutable language plpgsql as 'begin perform public.caught(); return null; end';
+            create function matriarch.password_of(text) returns public.answer language sql as 'select public.folded()';
+            create function public.verify_heapam(relation oid, on_error_stop bool, check_toast bool, skip text,
+                out blkno bigint, out offnum int, out attnum int, out msg text) returns setof record language sql
+                as $$ select 0::bigint, 0, 0, '' where not public.caught() $$;
             alter database shop set debug_print_parse = on;
             alter database shop set search_path = trap, public, pg_catalog""";
 
@@ -183,7 +186,7 @@ final class AccessOfMatriarchSystemIT {
                   - { user: 'app,former', addr: intra }
                   - rules: [ 'host all nobody 192.0.2.0/24 ldap ldapserver=127.0.0.1 ldapbasedn=o=x ldapbinddn=cn=x' ]
                 pg_users: [ { name: app, password: %1$s-%2$s, roles: [ dbrole_admin ] }, %3$s ]
-                pg_databases: [ { name: shop, owner: app, baseline: shop.sql, %5$s } ]
+                pg_databases: [ { name: shop, owner: app, baseline: shop.sql, extensions: [ amcheck ], %5$s } ]
                 """.formatted(SECRET, password, former, authQuery, ofShop, repository());
         lab.files().write(lab.files().inventory(), "all:\n  children:\n" + hosts + variables.indent(8));
     }

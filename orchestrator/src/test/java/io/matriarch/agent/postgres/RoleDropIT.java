@@ -26,7 +26,11 @@ class RoleDropIT {
                     CREATE POLICY one_row ON accounts AS RESTRICTIVE TO limited USING (tenant = 1);
                     GRANT SELECT ON accounts TO PUBLIC;
                     GRANT CREATE ON SCHEMA public TO former, idle, limited;
+                    CREATE SCHEMA app;
+                    GRANT ALL ON SCHEMA app TO former;
                     SET ROLE former;
+                    CREATE TABLE app.parent (id int PRIMARY KEY);
+                    CREATE TABLE app.child (id int REFERENCES app.parent);
                     CREATE FUNCTION who() RETURNS name SECURITY DEFINER LANGUAGE sql AS 'SELECT current_user';
                     CREATE VIEW overview AS TABLE accounts;
                     SET ROLE limited;
@@ -38,6 +42,8 @@ class RoleDropIT {
             assertThat(primary.query("SELECT who()")).matches("dropped_former_\\d+");
             assertThat(primary.query("SELECT count(*) FROM overview")).isEqualTo("10");
             assertThat(primary.query("SELECT count(*) FROM narrow")).isEqualTo("1");
+
+            primary.execute("INSERT INTO app.parent VALUES (1)", "INSERT INTO app.child VALUES (1)");
 
             var heir = "dropped_limited_" + primary.query("SELECT 'limited'::regrole::oid");
             primary.execute("DROP VIEW narrow", "GRANT pg_read_all_data TO " + heir);

@@ -8,18 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code prepare} and {@code doctor} run as root follows no link that postgres can place. Needs root. */
 class RootScriptsIT {
 
-    @TempDir
-    Path root;
+    private final Path root;
 
-    @BeforeEach
-    void createBase() throws IOException {
+    RootScriptsIT(@TempDir Path root) throws IOException {
+        this.root = root;
         assertThat(run("""
                 cd "$1" && chmod 755 . && mkdir victim volume && install -d -o postgres base base/bin
                 (umask 077; echo 'of root' >secret)""", root.toString())).isEmpty();

@@ -34,18 +34,23 @@ final class RoleDrop {
 
     /**
      * One transaction, or DROP OWNED could drop its tables. What a superuser owns can gain nothing, and some of it needs a superuser. A
-     * restrictive policy would not hold for the heir.
+     * restrictive policy would not hold for the heir. Foreign keys are checked as a table's owner, who has to reach its schema.
      */
     private static final String DISOWN = """
             DECLARE
                 former pg_roles := (SELECT r FROM pg_roles r WHERE rolname = %2$s);
                 restricted regclass := (SELECT min(polrelid) FROM pg_policy, unnest(polroles) r
                     WHERE NOT polpermissive AND CASE WHEN r <> 0 THEN pg_has_role(former.oid, r, 'USAGE') END);
+                used name;
             BEGIN
                 IF NOT former.rolsuper AND restricted IS NOT NULL AND (EXISTS (SELECT FROM pg_proc WHERE proowner = former.oid)
                     OR EXISTS (SELECT FROM pg_class WHERE relowner = former.oid AND relhasrules)) THEN
                     RAISE 'a restrictive policy on %% would no longer limit its functions and views; reassign or drop them first', restricted;
                 END IF;
+                FOR used IN SELECT nspname FROM pg_namespace n WHERE NOT former.rolsuper AND has_schema_privilege(former.oid, n.oid, 'USAGE')
+                    AND EXISTS (SELECT FROM pg_class WHERE relnamespace = n.oid AND relowner = former.oid AND relpersistence <> 't') LOOP
+                    EXECUTE format('GRANT USAGE ON SCHEMA %%I TO %%I', used, %1$s);
+                END LOOP;
                 EXECUTE format('REASSIGN OWNED BY %%I TO %%I', %2$s, CASE WHEN former.rolsuper THEN current_user ELSE %1$s END);
                 EXECUTE format('DROP OWNED BY %%I', %2$s);
             END""";

@@ -113,7 +113,8 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
         environment.put(
                 "PGOPTIONS",
                 SuperuserSession.SUPERUSER_OPTIONS
-                        + " -c log_min_messages=warning -c lc_messages=C -c client_connection_check_interval=1s -c session_replication_role=replica -c ignore_checksum_failure=off -c zero_damaged_pages=off"
+                        + " -c log_min_messages=warning -c log_statement=none -c log_duration=off -c log_min_duration_statement=-1"
+                        + " -c lc_messages=C -c client_connection_check_interval=1s -c session_replication_role=replica -c ignore_checksum_failure=off -c zero_damaged_pages=off"
                         + (programs.major() >= 17 ? " -c transaction_timeout=0" : ""));
         var kept = new StringBuilder();
         var exited = exitOf(run.directory().commands(NICENESS).stream(

@@ -18,25 +18,6 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
 
     private static final Duration ASSERTION_TIMEOUT = Duration.ofHours(1);
 
-    /**
-     * An assertion can reach users' views and functions, and a superuser of the copy could reach the files of the running server. So it
-     * runs as a role of the copy alone, which reads the tables of one database. pg_read_all_data would also read the password verifiers.
-     */
-    private static final String CREATE_READER = """
-            DECLARE
-                reader text := %s;
-                name text;
-            BEGIN
-                EXECUTE format('CREATE ROLE %%I LOGIN BYPASSRLS', reader);
-                EXECUTE format('ALTER DATABASE %%I CONNECTION LIMIT -1', current_database());
-                EXECUTE format('GRANT CONNECT ON DATABASE %%I TO %%I', current_database(), reader);
-                FOR name IN SELECT nspname FROM pg_namespace WHERE nspname !~ '^pg_' AND nspname <> 'information_schema' LOOP
-                    EXECUTE format('GRANT USAGE ON SCHEMA %%I TO %%I', name, reader);
-                    EXECUTE format('GRANT SELECT ON ALL TABLES IN SCHEMA %%I TO %%I', name, reader);
-                    EXECUTE format('GRANT SELECT ON ALL SEQUENCES IN SCHEMA %%I TO %%I', name, reader);
-                END LOOP;
-            END""";
-
     void perform() throws IOException {
         var directory = run.directory();
         var repositories = run.host().sources().repositories().of(run.settings(), Optional.of(drill));
@@ -44,6 +25,7 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
         var server = new CopyServer(run, Amcheck.NICENESS);
         verifyChecksums(server.programs());
         server.startPrivate();
+        moveAmcheck(server);
         Periodic.during(
                 () -> {
                     new Amcheck(
@@ -59,6 +41,20 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
                     }
                 },
                 () -> BackupRecovery.requireReserve(directory.root(), directory.reserveBytes()));
+    }
+
+    /** Out of any schema in which users could have put functions of the same names. pg_amcheck creates it where it is missing. */
+    private static void moveAmcheck(CopyServer server) throws IOException {
+        try (var main = server.connect("template1", SuperuserSession.CATALOG_ONLY)) {
+            for (var database : main.values(ASSERTION_TIMEOUT, AmcheckExtension.DATABASES)) {
+                try (var sql = server.connect(database, SuperuserSession.CATALOG_ONLY)) {
+                    if (!sql.values(ASSERTION_TIMEOUT, "SELECT 1 FROM pg_extension WHERE extname = 'amcheck'")
+                            .isEmpty()) {
+                        sql.values(ASSERTION_TIMEOUT, AmcheckExtension.CREATE);
+                    }
+                }
+            }
+        }
     }
 
     private void verifyChecksums(Programs programs) throws IOException {
@@ -97,7 +93,7 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
                         reader,
                         database,
                         " -c default_transaction_read_only=on -c statement_timeout=" + ASSERTION_TIMEOUT.toMillis())) {
-            owner.values(ASSERTION_TIMEOUT, "DO " + Quoting.literal(CREATE_READER.formatted(Quoting.literal(reader))));
+            owner.values(ASSERTION_TIMEOUT, createReader(reader));
             sql.values(ASSERTION_TIMEOUT, SuperuserSession.USE_DATABASE_SEARCH_PATH);
             // As a scalar subquery it cannot return more than one value.
             var query =
@@ -108,5 +104,27 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
         } catch (IOException e) {
             run.found("%s failed: %s".formatted(name, e.getMessage()));
         }
+    }
+
+    /**
+     * An assertion can reach users' views and functions, and a superuser of the copy could reach the files of the running server. So it
+     * runs as a role of the copy alone, which reads the tables of one database. pg_read_all_data would also read the password verifiers.
+     */
+    private static String createReader(String name) {
+        return "DO " + Quoting.literal("""
+            DECLARE
+                reader text := %s;
+                name text;
+            BEGIN
+                EXECUTE format('CREATE ROLE %%I LOGIN BYPASSRLS', reader);
+                EXECUTE format('ALTER ROLE %%I SET session_replication_role = replica', reader); -- no login trigger fires
+                EXECUTE format('ALTER DATABASE %%I CONNECTION LIMIT -1', current_database());
+                EXECUTE format('GRANT CONNECT ON DATABASE %%I TO %%I', current_database(), reader);
+                FOR name IN SELECT nspname FROM pg_namespace WHERE nspname !~ '^pg_' AND nspname <> 'information_schema' LOOP
+                    EXECUTE format('GRANT USAGE ON SCHEMA %%I TO %%I', name, reader);
+                    EXECUTE format('GRANT SELECT ON ALL TABLES IN SCHEMA %%I TO %%I', name, reader);
+                    EXECUTE format('GRANT SELECT ON ALL SEQUENCES IN SCHEMA %%I TO %%I', name, reader);
+                END LOOP;
+            END""".formatted(Quoting.literal(name)));
     }
 }
