@@ -12,7 +12,7 @@ public final class Entourage {
 
     /** All that shall run; a program that is not among them is stopped. */
     public static List<Sidecar> of(Situation situation) {
-        return of(situation, false, true, List.of(), HostAccess.UNKNOWN);
+        return of(situation, false, true, List.of(), HostAccess.unknown());
     }
 
     /**

@@ -69,7 +69,7 @@ final class Pgbouncer {
 
     /** None where the cluster wants none. */
     static List<Sidecar> of(Situation situation) {
-        return of(situation, false, HostAccess.UNKNOWN);
+        return of(situation, false, HostAccess.unknown());
     }
 
     /** @param preparedStatements whether the installed version has {@code max_prepared_statements}, and so peers too */
@@ -166,17 +166,9 @@ final class Pgbouncer {
 
     private String accessRules(boolean leads, Hop hop) {
         var config = situation.config();
-        if (!PoolerHba.isInForce(config.settings())) {
-            return AccessRules.ofPooler(config, pooler.access().orElse(AccessSpec.NONE), leads, PoolerConsole.USER);
-        }
-        var lags = Member.delay(config.instance(), config.members(), config.settings())
-                        .isPresent()
-                || Member.isNostream(config.instance(), config.members());
-        return PoolerHba.of(
-                AccessRules.files(config, leads, access.inherited()),
-                config.settings(),
-                lags && hop != Hop.SERVER ? access.catalog().outdated() : access.catalog(),
-                PoolerConsole.USER);
+        return PoolerHba.isInForce(config.settings())
+                ? access.file(config, leads, hop != Hop.SERVER)
+                : AccessRules.ofPooler(config, pooler.access().orElse(AccessSpec.NONE), leads, PoolerConsole.USER);
     }
 
     /**

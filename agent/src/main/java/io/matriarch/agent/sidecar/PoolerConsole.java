@@ -1,5 +1,6 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.internal.access.HostAccess;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.runtime.Deadline;
 import java.io.Closeable;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class PoolerConsole {
 
     /** Who may give commands, through the unix socket only, without a password. */
-    static final String USER = "pgbouncer";
+    static final String USER = HostAccess.CONSOLE_USER;
 
     private static final Logger LOG = LoggerFactory.getLogger(PoolerConsole.class);
     private static final int PROTOCOL_3 = 3 << 16;

@@ -60,9 +60,9 @@ record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
         if (mode == SslMode.VERIFY_FULL) {
             settings.put("server_tls_ca_file", ROOTS);
         }
-        if (mode != SslMode.DISABLE && issued().isPresent()) {
+        if (mode != SslMode.DISABLE) {
             // With server TLS, older versions retire all server connections at every reload. Sessions have to outlast a
-            // renewal.
+            // renewal, and a change of another role.
             settings.put("server_fast_close", "0");
         }
         return settings;

@@ -75,9 +75,17 @@ public final class AccessWatch {
         }
         try {
             var before = current();
-            var next = new HostAccess(reader.read(connection, config, before.catalog()), inherited());
-            wantsReadingSoon = next.catalog().needsReadingSoon();
-            if (!next.equals(before)) {
+            var catalog = reader.read(connection, config, before.catalog());
+            var inherited = inherited();
+            var isNew = !catalog.equals(before.catalog()) || !inherited.equals(before.inherited());
+            var next = isNew ? new HostAccess(catalog, inherited) : before;
+            wantsReadingSoon = catalog.needsReadingSoon();
+            if (PoolerHba.isInForce(config.settings())) {
+                // Both are then ready for a change of primary.
+                next.file(config, true, false);
+                next.file(config, false, false);
+            }
+            if (isNew) {
                 use(next);
                 changed.run();
                 files.configure(file(), AgentJson.write(next.catalog()));

@@ -36,6 +36,9 @@ record HbaLine(
     private static final Pattern NAME = Pattern.compile(TOKEN);
     private static final Pattern FIELD = Pattern.compile("#.*+|" + TOKEN + "(?:,\\s*+" + TOKEN + ")*+");
 
+    /** What Java's regular expressions take in another sense than PostgreSQL's: classes, options, and most escapes. */
+    private static final Pattern READ_OTHERWISE = Pattern.compile("\\[[:.=]|\\(\\?|^/\\*|&&|\\\\[^dsw\\W]");
+
     /** A client's address, with the host names that are known to stand for it. */
     record Client(InetAddress address, List<String> names, boolean isMember, boolean isOwnHost) {
 
@@ -116,6 +119,9 @@ record HbaLine(
             return token.equals(ALL) || !admitsPassword();
         }
         var text = unquoted(token);
+        if (text.startsWith("/") && READ_OTHERWISE.matcher(text).find()) {
+            return !admitsPassword();
+        }
         try {
             return text.startsWith("/")
                     ? Pattern.compile(text.substring(1)).matcher(name).find()

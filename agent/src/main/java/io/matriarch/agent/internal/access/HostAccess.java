@@ -1,18 +1,69 @@
 package io.matriarch.agent.internal.access;
 
+import io.matriarch.agent.postgres.AccessRules;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.spec.ClusterSettings;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What PgBouncer's rules depend on besides the agent's configuration.
- *
- * @param inherited the pg_hba.conf that the server was adopted with
+ * What PgBouncer's rules depend on besides the agent's configuration, and the files that follow from it. Those are remembered, because
+ * with many roles and rules they take long, and clients wait for them in a switchover. For any thread.
  */
-public record HostAccess(RoleCatalog catalog, Optional<String> inherited) {
+public final class HostAccess {
 
-    public static final HostAccess UNKNOWN = new HostAccess(RoleCatalog.UNKNOWN, Optional.empty());
+    /** The agent's user on PgBouncer's console. */
+    public static final String CONSOLE_USER = "pgbouncer";
 
-    @Override
-    public String toString() {
-        return catalog.toString(); // adopted rules can have a password
+    /** Twice what one configuration needs. */
+    private static final int MOST_FILES = 8;
+
+    private record Key(ClusterSettings settings, RuleFiles rules, boolean outdated) {}
+
+    private final RoleCatalog catalog;
+    private final Optional<String> inherited;
+    private final Map<Key, String> files = new ConcurrentHashMap<>();
+
+    /** @param inherited the pg_hba.conf that the server was adopted with */
+    HostAccess(RoleCatalog catalog, Optional<String> inherited) {
+        this.catalog = catalog;
+        this.inherited = inherited;
+    }
+
+    public static HostAccess unknown() {
+        return new HostAccess(RoleCatalog.UNKNOWN, Optional.empty());
+    }
+
+    RoleCatalog catalog() {
+        return catalog;
+    }
+
+    Optional<String> inherited() {
+        return inherited;
+    }
+
+    /**
+     * The HBA file of one of the instance's poolers.
+     *
+     * @param toPrimary whether the pooler's clients end up on the primary
+     * @param forwards whether it connects to another pooler
+     */
+    public String file(AgentConfig config, boolean toPrimary, boolean forwards) {
+        var lags = Member.delay(config.instance(), config.members(), config.settings())
+                        .isPresent()
+                || Member.isNostream(config.instance(), config.members());
+        var key = new Key(config.settings(), AccessRules.files(config, toPrimary, inherited), forwards && lags);
+        var text = files.get(key);
+        if (text == null) {
+            text = PoolerHba.of(
+                    key.rules(), key.settings(), key.outdated() ? catalog.outdated() : catalog, CONSOLE_USER);
+            if (files.size() >= MOST_FILES) {
+                files.clear();
+            }
+            files.put(key, text);
+        }
+        return text;
     }
 }

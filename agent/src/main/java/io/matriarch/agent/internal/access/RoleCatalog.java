@@ -32,8 +32,9 @@ public record RoleCatalog(String mark, boolean settled, List<PooledRole> roles, 
     }
 
     /** For the pooler of a member whose replay is far behind the primary that it connects to. */
-    public RoleCatalog outdated() {
-        return new RoleCatalog(mark, false, roles, otherPassword);
+    RoleCatalog outdated() {
+        var unlocked = roles.stream().map(role -> new PooledRole(role.name(), role.groups(), false, List.of()));
+        return new RoleCatalog(mark, false, unlocked.toList(), List.of());
     }
 
     /** Whether the next reading may admit somebody again, or contradict a declaration for the first time. */

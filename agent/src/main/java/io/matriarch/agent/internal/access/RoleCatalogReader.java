@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.postgresql.util.PasswordUtil;
 
 /** Reads the {@link RoleCatalog} in a session of the superuser. For one thread at a time. */
@@ -32,20 +33,27 @@ final class RoleCatalogReader {
     /** A role can store a verifier with any number of iterations. */
     private static final String AFFORDABLE = "SCRAM-SHA-256\\$\\d{1,6}:.*";
 
-    /** Names come as the bytes that PgBouncer compares, because one that is not valid in this database's encoding would fail the query. */
+    /**
+     * Names come as the bytes that PgBouncer compares, because one that is not valid in this database's encoding would fail the query. Of
+     * many roles and databases only the pairs with a session are checked; PostgreSQL itself refuses a cold pool.
+     */
     private static final String QUERY = """
             WITH RECURSIVE users AS (
                 SELECT * FROM pg_authid WHERE rolname::text = ANY (?::text[]) OR (? AND rolcanlogin)),
+            restricted AS (
+                SELECT * FROM pg_database WHERE datname::text = ANY (?::text[]) AND (datacl IS NOT NULL OR datconnlimit = 0 OR NOT datallowconn)),
             groups (member, id) AS (
                 SELECT oid, oid FROM users
                 UNION SELECT g.member, m.roleid FROM groups g JOIN pg_auth_members m ON m.member = g.id),
+            pairs (member, id) AS (
+                SELECT u.oid, d.oid FROM users u, restricted d WHERE (SELECT count(*) FROM users) * (SELECT count(*) FROM restricted) <= 20000
+                UNION SELECT usesysid, datid FROM pg_stat_get_activity(NULL)),
             facts (id, kind, name) AS (
                 SELECT oid, CASE WHEN NOT rolcanlogin OR rolvaliduntil < now() OR (rolconnlimit = 0 AND NOT rolsuper)
                                  THEN 'locked' ELSE 'open' END, coalesce(left(rolpassword, 1024), '') FROM users
                 UNION ALL SELECT member, 'group', pg_get_userbyid(id)::text FROM groups WHERE id <> member
-                UNION ALL SELECT u.oid, 'closed', datname::text FROM users u, pg_database d
-                    WHERE datname::text = ANY (?::text[]) AND (datacl IS NOT NULL OR datconnlimit = 0 OR NOT datallowconn)
-                      AND NOT (datallowconn AND (datconnlimit <> 0 OR rolsuper) AND has_database_privilege(u.oid, d.oid, 'CONNECT')))
+                UNION ALL SELECT u.oid, 'closed', datname::text FROM pairs JOIN users u ON u.oid = member JOIN restricted d ON d.oid = id
+                    WHERE NOT (datallowconn AND (datconnlimit <> 0 OR rolsuper) AND has_database_privilege(u.oid, d.oid, 'CONNECT')))
             SELECT encode(replace(pg_get_userbyid(id)::text, chr(92), repeat(chr(92), 2))::bytea, 'hex'), kind,
                    encode(replace(name, chr(92), repeat(chr(92), 2))::bytea, 'hex')
             FROM facts LIMIT\s""" + (MOST_ROWS + 1);
@@ -61,6 +69,9 @@ final class RoleCatalogReader {
 
     private final Ticker ticker;
     private Map<Comparison, Boolean> compared = new LinkedHashMap<>();
+
+    /** Where the next reading begins to compare. */
+    private String next = "";
 
     RoleCatalogReader(Ticker ticker) {
         this.ticker = ticker;
@@ -126,7 +137,10 @@ final class RoleCatalogReader {
         var end = Deadline.in(FOR_PASSWORDS, ticker);
         var results = new LinkedHashMap<Comparison, Boolean>();
         var names = new ArrayList<String>();
-        for (var name : RoleCatalog.declaredUsers(config.settings())) {
+        var users = RoleCatalog.declaredUsers(config.settings());
+        // In turn, or one role's expensive verifiers would use up the time of every reading.
+        for (var name : Stream.concat(users.tailSet(next).stream(), users.headSet(next).stream())
+                .toList()) {
             var password = config.rolePasswords().get(new RoleName(name));
             if (password == null) {
                 continue;
@@ -136,6 +150,7 @@ final class RoleCatalogReader {
             var matches = compared.get(comparison);
             if (matches == null && !end.hasPassed()) {
                 matches = matches(comparison);
+                next = name + '\0';
                 Thread.yield(); // the agent's other virtual threads share its carrier
             }
             if (matches != null) {
@@ -146,7 +161,7 @@ final class RoleCatalogReader {
             }
         }
         compared = results;
-        return names;
+        return names.stream().sorted().toList();
     }
 
     @SuppressWarnings("deprecation") // PostgreSQL still stores MD5 hashes

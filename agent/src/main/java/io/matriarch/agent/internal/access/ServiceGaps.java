@@ -7,9 +7,11 @@ import io.matriarch.protocol.spec.PoolerSpec.Encryption;
 import io.matriarch.protocol.spec.PrivateNetworks;
 import io.matriarch.protocol.spec.ServiceSpec;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,8 +23,6 @@ public final class ServiceGaps {
 
     private static final List<Boolean> WITH_AND_WITHOUT_TLS = List.of(true, false);
 
-    private static final String METHOD =
-            "%%1$s cannot log in on %%2$s, because PgBouncer cannot pass on a login by %s; connect to %%3$s";
     private static final String SOCKET =
             "%1$s cannot log in on %2$s, because no rule admits PgBouncer's own connection; add one with addr: local, or connect to %3$s";
     private static final String TLS =
@@ -31,8 +31,20 @@ public final class ServiceGaps {
             "%1$s cannot log in reliably on %2$s, because the rules refuse TLS, which the poolers use between each other; connect to %3$s";
     private static final String POOLER_RULE =
             "%1$s cannot log in on %2$s, because pgb_hba_rules admit no password from any address; connect to %3$s";
-    private static final String ADDRESS =
-            "the access rules keep %%1$s out from %s, but HAProxy's clients on %%2$s get past them, because they arrive from a member; declare allow for those services";
+
+    private static final String LOOKUP =
+            "undeclared roles can fail on %2$s in a switchover, because the rules refuse %1$s, which looks their passwords up; admit it from addr: cluster";
+
+    private static final int MOST_PROBES = 200;
+
+    /**
+     * Logins for which the same lines decide.
+     *
+     * @param hasPool whether PgBouncer knows the database
+     * @param isPooled whether it knows the role
+     * @param isLeftOut whether the role is declared with {@code pgbouncer: false}
+     */
+    private record Case(PooledLogin login, boolean hasPool, boolean isPooled, boolean isLeftOut) {}
 
     /** The roles and ports of one sentence. */
     private record Gap(SortedSet<String> roles, SortedSet<Integer> ports) {}
@@ -50,25 +62,58 @@ public final class ServiceGaps {
         toServer.forEach(service -> direct.add(service.port()));
         var users = RoleCatalog.declaredUsers(settings);
         var specs = RoleCatalog.specs(settings);
+        var alike = new LinkedHashMap<Case, List<String>>();
         for (var role : roles(rules)) {
-            var isDeclared = specs.containsKey(role.name());
+            var spec = specs.get(role.name());
             var isPooled = users.contains(role.name())
-                    || (!isDeclared && !settings.askers().isEmpty());
+                    || (spec == null && !settings.askers().isEmpty());
+            var isLeftOut = !isPooled && spec != null && spec.passwordRevision() > 0;
             for (var login : rules.loginsOf(role)) {
-                var pooled = rules.isPooled(login.database()) ? toPooler : List.<ServiceSpec>of();
-                var isOnlyForOtherPorts =
-                        isDeclared && !isPooled && specs.get(role.name()).passwordRevision() > 0;
-                if (!isOnlyForOtherPorts) {
-                    findUnpooled(rules, login, isPooled, pooled);
-                }
                 if (!login.database().equals(InstanceRules.CONSOLE)) {
-                    toServer.forEach(service -> findBypass(rules.self(), login, service, false));
-                    pooled.stream()
-                            .filter(_ -> isPooled && login.worksOnSocket())
-                            .forEach(service -> findBypass(rules.self(), login, service, true));
+                    var anybody =
+                            new PooledLogin(PooledRole.OTHER, "", login.server(), login.declared(), login.pooler());
+                    alike.computeIfAbsent(
+                                    new Case(anybody, rules.isPooled(login.database()), isPooled, isLeftOut),
+                                    _ -> new ArrayList<>())
+                            .add(role.label());
                 }
             }
+            if (settings.askers().values().stream()
+                    .anyMatch(asker -> asker.value().equals(role.name()))) {
+                findRefusedLookups(rules, role, toPooler);
+            }
         }
+        alike.forEach((same, roles) -> {
+            var login = same.login();
+            var pooled = same.hasPool() ? toPooler : List.<ServiceSpec>of();
+            if (!same.isLeftOut()) {
+                whyNotPooled(rules, login, same.isPooled()).ifPresent(sentence -> note(sentence, roles, pooled));
+            }
+            Stream.concat(toServer.stream(), pooled.stream().filter(_ -> same.isPooled() && login.worksOnSocket()))
+                    .forEach(service -> bypassed(rules.self(), login, service, pooled.contains(service))
+                            .forEach(network -> note(bypassSentence(network), roles, List.of(service))));
+        });
+    }
+
+    private static String bypassSentence(String network) {
+        return "the access rules keep %1$s out from " + network.replace("%", "%%")
+                + ", but HAProxy's clients on %2$s get past them, because they arrive from a member; declare allow for those services";
+    }
+
+    /** A pooler that passes clients on looks their passwords up through the primary's pooler. */
+    private void findRefusedLookups(InstanceRules rules, PooledRole asker, List<ServiceSpec> services) {
+        if (rules.loginsOf(asker).stream()
+                .filter(login -> rules.isPooled(login.database()))
+                .anyMatch(login -> !login.isAdmitted(rules.self(), hopUsesTls(rules.settings)))) {
+            note(LOOKUP, List.of(asker.label()), services);
+        }
+    }
+
+    private static boolean hopUsesTls(ClusterSettings settings) {
+        var encryption = settings.around().pooler().flatMap(PoolerSpec::encryption);
+        return encryption.filter(Encryption.REQUIRED::equals).isPresent()
+                || (settings.usesTls()
+                        && encryption.filter(Encryption.DISABLED::equals).isEmpty());
     }
 
     public List<String> sentences() {
@@ -96,73 +141,74 @@ public final class ServiceGaps {
                 .toList();
     }
 
-    private void findUnpooled(InstanceRules rules, PooledLogin login, boolean isPooled, List<ServiceSpec> services) {
+    /** Empty also where port 5432 refuses the login. */
+    private static Optional<String> whyNotPooled(InstanceRules rules, PooledLogin login, boolean isPooled) {
         var member = rules.self();
-        var encryption = rules.settings.around().pooler().flatMap(PoolerSpec::encryption);
-        var hopUsesTls = encryption.filter(Encryption.REQUIRED::equals).isPresent()
-                || (rules.settings.usesTls()
-                        && encryption.filter(Encryption.DISABLED::equals).isEmpty());
+        var hopUsesTls = hopUsesTls(rules.settings);
         if (isPooled && login.isAdmitted(member, hopUsesTls) && login.worksOnSocket() && !login.isTrusted(member)) {
-            return;
+            return Optional.empty();
         }
-        for (var tls : List.of(hopUsesTls, !hopUsesTls)) {
-            var method = login.directMethod(member, tls);
-            if (method.equals(HbaLine.REJECT)) {
-                continue;
-            }
-            if (method.equals(HbaLine.TRUST) || !PooledLogin.admitsPassword(login.server(), member, tls)) {
-                note(METHOD.formatted(method), login, services);
-            } else if (isPooled && !login.worksOnSocket()) {
-                note(SOCKET, login, services);
-            } else if (isPooled && login.isAdmitted(member, !hopUsesTls)) {
-                note(hopUsesTls ? NO_TLS : TLS, login, services);
-            } else if (isPooled) {
-                note(POOLER_RULE, login, services);
-            }
-            return;
+        var tls = login.directMethod(member, hopUsesTls).equals(HbaLine.REJECT) != hopUsesTls;
+        var method = login.directMethod(member, tls);
+        if (method.equals(HbaLine.REJECT)) {
+            return Optional.empty();
         }
+        if (method.equals(HbaLine.TRUST) || !PooledLogin.admitsPassword(login.server(), member, tls)) {
+            return Optional.of("%1$s cannot log in on %2$s, because PgBouncer cannot pass on a login by " + method
+                    + "; connect to %3$s");
+        }
+        if (!isPooled) {
+            return Optional.empty();
+        }
+        if (!login.worksOnSocket()) {
+            return Optional.of(SOCKET);
+        }
+        return Optional.of(!login.isAdmitted(member, !hopUsesTls) ? POOLER_RULE : hopUsesTls ? NO_TLS : TLS);
     }
 
-    private void findBypass(Client member, PooledLogin login, ServiceSpec service, boolean isPooled) {
+    /** The networks from which the rules keep that login out, and the service lets it in. */
+    private static List<String> bypassed(Client member, PooledLogin login, ServiceSpec service, boolean isPooled) {
+        var networks = new ArrayList<String>();
         for (var tls : WITH_AND_WITHOUT_TLS) {
             var method = login.directMethod(member, tls);
             if (isPooled ? !login.isAdmitted(member, tls) : method.equals(HbaLine.REJECT)) {
                 continue;
             }
-            probe(member, login, service, login.declared(), client -> {
+            networks.addAll(probe(member, service, login.declared(), client -> {
                 var isStricter = !PooledLogin.admitsPassword(login.server(), client, tls)
                         || (method.equals(HbaLine.TRUST) && !isPooled);
                 return isStricter && !login.directMethod(client, tls).equals(method);
-            });
+            }));
             if (isPooled) {
-                probe(
+                networks.addAll(probe(
                         member,
-                        login,
                         service,
                         login.pooler(),
-                        client -> !PooledLogin.admitsPassword(login.pooler(), client, tls));
+                        client -> !PooledLogin.admitsPassword(login.pooler(), client, tls)));
             }
         }
+        return networks;
     }
 
     /** Tries a client from each network that one of those lines names, and from those that the service is open to. */
-    private void probe(
-            Client member, PooledLogin login, ServiceSpec service, List<HbaLine> lines, Predicate<Client> isKeptOut) {
+    private static List<String> probe(
+            Client member, ServiceSpec service, List<HbaLine> lines, Predicate<Client> isKeptOut) {
         var networks = new LinkedHashSet<>(service.allow().orElse(PrivateNetworks.ALL.subList(0, 3)));
-        lines.forEach(line -> networks.add(line.isForEveryAddress(member) ? everything(member) : line.address()));
-        for (var text : networks) {
-            Network.parse(text)
-                    .filter(network -> network.isOfFamily(member.address()))
-                    .map(network -> Client.outside(network.sample()))
-                    .filter(client -> isAllowed(service, client) && isKeptOut.test(client))
-                    // A service may be opened to a network on purpose, as long as no line names it.
-                    .filter(client ->
-                            service.allow().isEmpty() || lines.stream().anyMatch(line -> line.matches(client)))
-                    .ifPresent(_ -> note(
-                            ADDRESS.formatted(text.equals(everything(member)) ? "other networks" : text),
-                            login,
-                            List.of(service)));
-        }
+        // The lines that restrict come first, in case there are too many to try all.
+        Stream.concat(lines.stream().filter(line -> !line.admitsPassword()), lines.stream())
+                .forEach(line -> networks.add(line.isForEveryAddress(member) ? everything(member) : line.address()));
+        return networks.stream()
+                .limit(MOST_PROBES)
+                .filter(text -> Network.parse(text)
+                        .filter(network -> network.isOfFamily(member.address()))
+                        .map(network -> Client.outside(network.sample()))
+                        .filter(client -> isAllowed(service, client) && isKeptOut.test(client))
+                        // A service may be opened to a network on purpose, as long as no line names it.
+                        .filter(client ->
+                                service.allow().isEmpty() || lines.stream().anyMatch(line -> line.matches(client)))
+                        .isPresent())
+                .map(text -> text.equals(everything(member)) ? "other networks" : text)
+                .toList();
     }
 
     private static boolean isAllowed(ServiceSpec service, Client client) {
@@ -177,10 +223,10 @@ public final class ServiceGaps {
         return member.address().getAddress().length == 4 ? "0.0.0.0/0" : "::/0";
     }
 
-    private void note(String sentence, PooledLogin login, List<ServiceSpec> services) {
+    private void note(String sentence, List<String> roles, List<ServiceSpec> services) {
         for (var service : services) {
             var gap = gaps.computeIfAbsent(sentence, _ -> new Gap(new TreeSet<>(), new TreeSet<>()));
-            gap.roles().add(login.role().label());
+            gap.roles().addAll(roles);
             gap.ports().add(service.port());
         }
     }

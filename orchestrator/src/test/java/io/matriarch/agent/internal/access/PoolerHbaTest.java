@@ -117,6 +117,9 @@ class PoolerHbaTest {
         assertThat(admits(spec, "clerk", "app", MEMBER)).isTrue();
         assertThat(PoolerHba.problem(files(spec))).isEmpty();
 
+        inherited = Optional.of("local all all md5\nhost shop /^[[:lower:]]+$ all reject\n");
+        assertThat(admits(spec, "app", "shop", MEMBER)).isFalse();
+
         inherited = Optional.of("local all all md5\nhost shop @banned all reject\n");
         assertThat(admits(spec, "app", "shop", MEMBER)).isFalse();
         assertThat(PoolerHba.problem(files(spec))).get().asString().contains("@banned");

@@ -73,6 +73,18 @@ class AccessNoticesTest {
     }
 
     @Test
+    void saysWhenPasswordsCannotBeLookedUpThroughAnotherPooler() {
+        var lookups = "pgbouncer_auth_query: true\npg_databases: [ { name: shop } ]";
+
+        assertThat(notices(lookups, "pg_defaults: pigsty"))
+                .noneMatch(notice -> notice.contains("looks their passwords up"));
+        assertThat(notices(lookups, "pg_hba_rules: [ { user: dbuser_monitor, addr: world, auth: deny } ]"))
+                .singleElement()
+                .asString()
+                .contains("undeclared roles can fail on ports 5433, 5434", "dbuser_monitor");
+    }
+
+    @Test
     void warnsOfARuleByAddressUntilTheServicesEnforceIt() {
         var rule = "pg_hba_rules: [ { user: clerk, addr: 192.168.5.0/24, auth: deny } ]";
         var services = "pg_default_services: [ { name: primary, port: 5433, allow: [ %s ] } ]";
