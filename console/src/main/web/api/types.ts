@@ -348,7 +348,7 @@ export interface FailoverRequest {
 /** A condition that would prevent or impair a failover or a restore. */
 export interface Finding {
   code: string;
-  /** `critical` if commits wait, or if it prevents an automatic failover or the writes after it, else `warning`. */
+  /** `critical` if commits wait, an access rule is bypassed, or it prevents an automatic failover or the writes after it, else `warning`. */
   severity: "critical" | "warning";
   message: string;
 }
@@ -1389,6 +1389,7 @@ export interface ReplayedServiceSpec {
   maxConnections: number;
   balance: string;
   options?: string;
+  allow?: string[];
 }
 
 export interface ReplayedSharedWal {

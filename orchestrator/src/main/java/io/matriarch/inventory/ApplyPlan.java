@@ -7,7 +7,6 @@ import io.matriarch.inventory.PlanStep.Drop;
 import io.matriarch.inventory.PlanStep.KeepUndeclared;
 import io.matriarch.inventory.PlanStep.RegisterCluster;
 import io.matriarch.inventory.PlanStep.Unchanged;
-import io.matriarch.inventory.internal.access.AccessNotices;
 import io.matriarch.inventory.internal.site.SitePairs;
 import io.matriarch.inventory.internal.variable.Declarations;
 import io.matriarch.inventory.internal.variable.IgnoredKeys;
@@ -125,10 +124,7 @@ public record ApplyPlan(List<PlanStep> steps) {
         }
         var steps = new ArrayList<PlanStep>();
         var settings = declared.settings().asDated(state.settings(), now);
-        var differences = new ArrayList<>(SettingDifference.between(state.settings(), settings));
-        if (!AccessNotices.losing(declared, state).isEmpty()) {
-            differences.add(new SettingDifference("PgBouncer's access rules", "bypassed by members", "enforced"));
-        }
+        var differences = SettingDifference.between(state.settings(), settings);
         if (!differences.isEmpty()) {
             steps.add(new ChangeSettings(declared.name(), differences));
         }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LiveInputs;
+import io.matriarch.explain.internal.access.AccessNotices;
 import io.matriarch.inventory.Inventories;
-import io.matriarch.inventory.internal.access.AccessNotices;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.SlotReport;

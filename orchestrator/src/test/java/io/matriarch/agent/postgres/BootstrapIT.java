@@ -181,7 +181,7 @@ class BootstrapIT {
             assertThat(leader.query(
                             "SELECT string_agg(datname || ' ' || pg_get_userbyid(datdba), ', ' ORDER BY datname)"
                                     + " FROM pg_database WHERE datname IN ('old', 'kept')"))
-                    .isEqualTo("kept postgres");
+                    .matches("kept dropped_gone_\\d+");
             assertThat(leader.query("SELECT count(*) FROM pg_roles WHERE rolname = 'gone'"))
                     .isEqualTo("0");
 

@@ -11,6 +11,7 @@ import io.matriarch.cluster.internal.catalog.CatalogDecisions;
 import io.matriarch.cluster.internal.catalog.CatalogPlans;
 import io.matriarch.cluster.internal.drain.DrainWarnings;
 import io.matriarch.dcs.internal.EtcdChanges;
+import io.matriarch.explain.internal.access.AccessNotices;
 import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.handover.HandoverFailure;
 import io.matriarch.handover.HandoverPlanner;
@@ -43,7 +44,6 @@ import io.matriarch.inventory.InventoryReading;
 import io.matriarch.inventory.PlanStep;
 import io.matriarch.inventory.SecretSource;
 import io.matriarch.inventory.internal.HostLookup;
-import io.matriarch.inventory.internal.access.AccessNotices;
 import io.matriarch.inventory.internal.discard.ApplyDestructions;
 import io.matriarch.inventory.yaml.YamlReader;
 import io.matriarch.lease.EtcdChoice;
@@ -308,7 +308,7 @@ public final class ApplyResource {
                 }));
                 yield new Draft(
                         inventory,
-                        withAwaitedSessions(planned.plan(), views),
+                        withAwaitedSessions(AccessNotices.withSteps(planned.plan(), inventory, current), views),
                         destructions(planned.plan(), inventory, current, drifts),
                         changed,
                         unheeded,

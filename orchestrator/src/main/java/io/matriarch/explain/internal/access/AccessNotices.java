@@ -1,4 +1,4 @@
-package io.matriarch.inventory.internal.access;
+package io.matriarch.explain.internal.access;
 
 import io.matriarch.agent.internal.access.LostAccess;
 import io.matriarch.agent.internal.access.PoolerHba;
@@ -6,9 +6,12 @@ import io.matriarch.agent.internal.access.RoleCatalog;
 import io.matriarch.agent.internal.access.RuleFiles;
 import io.matriarch.agent.internal.access.ServiceGaps;
 import io.matriarch.agent.postgres.AccessRules;
+import io.matriarch.inventory.ApplyPlan;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.Inventory;
 import io.matriarch.inventory.InventoryNotice;
+import io.matriarch.inventory.PlanStep;
+import io.matriarch.inventory.SettingDifference;
 import io.matriarch.inventory.internal.variable.Declarations;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -90,8 +93,23 @@ public final class AccessNotices {
         return Declarations.with(declared, settings.withNamed(named));
     }
 
+    /** With a step for each cluster in which somebody loses access, although its inventory may be unchanged. */
+    public static ApplyPlan withSteps(ApplyPlan plan, Inventory inventory, Map<ClusterName, ClusterState> current) {
+        var steps = new ArrayList<>(plan.steps());
+        inventory.clusters().forEach((name, declared) -> {
+            if (!losing(declared.spec(), current.getOrDefault(name, ClusterState.unknown(name)))
+                    .isEmpty()) {
+                steps.remove(new PlanStep.Unchanged(name));
+                steps.add(new PlanStep.ChangeSettings(
+                        name,
+                        List.of(new SettingDifference("PgBouncer's access rules", "bypassed by members", "enforced"))));
+            }
+        });
+        return new ApplyPlan(steps);
+    }
+
     /** Who loses access if {@code declared} is the first apply since PgBouncer's rules are derived. */
-    public static SortedSet<String> losing(ClusterSpec declared, ClusterState state) {
+    private static SortedSet<String> losing(ClusterSpec declared, ClusterState state) {
         return isBehind(state) ? lost(declared.settings(), declared.instances()) : new TreeSet<>();
     }
 

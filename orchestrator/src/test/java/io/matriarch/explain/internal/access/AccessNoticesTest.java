@@ -1,4 +1,4 @@
-package io.matriarch.inventory.internal.access;
+package io.matriarch.explain.internal.access;
 
 import static io.matriarch.inventory.Inventories.accepted;
 import static io.matriarch.inventory.Inventories.assertError;
@@ -135,10 +135,12 @@ class AccessNoticesTest {
     }
 
     private static List<String> plan(ClusterState state, String... variables) {
-        var outcome =
-                ApplyPlan.of(accepted(ordersWith(variables)), Map.of(ORDERS, state), new TreeMap<>(), Instant.EPOCH);
-        return ((ApplyPlan.Outcome.Planned) outcome)
-                .plan().steps().stream().map(PlanStep::sentence).toList();
+        var inventory = accepted(ordersWith(variables));
+        var current = Map.of(ORDERS, state);
+        var planned = (ApplyPlan.Outcome.Planned) ApplyPlan.of(inventory, current, new TreeMap<>(), Instant.EPOCH);
+        return AccessNotices.withSteps(planned.plan(), inventory, current).steps().stream()
+                .map(PlanStep::sentence)
+                .toList();
     }
 
     @Test
