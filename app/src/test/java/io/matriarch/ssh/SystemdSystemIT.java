@@ -124,7 +124,9 @@ final class SystemdSystemIT {
     @Test
     @Order(1)
     void favorsTheAgentAndTheWatchdogButNotPostgres() {
-        var priorities = "for p in $(pgrep %s); do echo $(ps -o ni= $p) $(cat /proc/$p/oom_score_adj); done | sort -u";
+        // The SSH relay is a JVM too, outside the unit.
+        var priorities = "for p in $(pgrep %s); do if grep -q matriarch-agent /proc/$p/cgroup; then"
+                + " echo $(ps -o ni= $p) $(cat /proc/$p/oom_score_adj); fi; done | sort -u";
         // A container may lack the capability.
         var score = hosts.run(1, "choom -n -1000 true").exitCode() == 0 ? -1000 : 0;
 
@@ -199,14 +201,15 @@ final class SystemdSystemIT {
     @Order(4)
     void aRebootMakesAFastShutdownWhileTheUnitIsInactive() throws InterruptedException {
         orchestrator.destroyForcibly().waitFor();
-        var requests = "grep -rhs --include='*.log' 'received fast shutdown' %s | wc -l".formatted(home(3));
-        var before = Integer.parseInt(hosts.run(3, requests).orThrow().strip());
-        hosts.run(3, "systemctl stop " + unit(3).name()).orThrow();
+        // Not on the third host, whose server was started in an SSH session before it had a unit.
+        var requests = "grep -rhs --include='*.log' 'received fast shutdown' %s | wc -l".formatted(home(2));
+        var before = Integer.parseInt(hosts.run(2, requests).orThrow().strip());
+        hosts.run(2, "systemctl stop " + unit(2).name()).orThrow();
 
-        hosts.reboot(3);
+        hosts.reboot(2);
 
-        Eventually.within(LIMIT, () -> sql(3, "select 1").exitCode() == 0);
-        assertThat(Integer.parseInt(hosts.run(3, requests).orThrow().strip())).isGreaterThan(before);
+        Eventually.within(LIMIT, () -> sql(2, "select 1").exitCode() == 0);
+        assertThat(Integer.parseInt(hosts.run(2, requests).orThrow().strip())).isGreaterThan(before);
     }
 
     @Test
