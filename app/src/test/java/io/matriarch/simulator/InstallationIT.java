@@ -198,7 +198,7 @@ final class InstallationIT {
         assertThat(settings(host)).isEqualTo(usual);
 
         var beside = host + ": { pg_parameters: { shared_buffers: 80MB, work_mem: 5MB },"
-                + " pg_hba_rules: [ { user: demo, db: demo, addr: world, auth: deny } ],";
+                + " pg_hba_rules: [ { user: guest, db: demo, addr: world, auth: deny } ],";
         Files.writeString(inventory, before.replace(host + ": {", beside));
         var applied = demo.run("apply", inventory.toString());
         assertThat(applied.exit()).as(applied.out()).isZero();
@@ -207,16 +207,19 @@ final class InstallationIT {
                 .containsPattern("restarted: " + one + "\\s");
         eventually(() -> settings(host).equals("80MB 5MB 123"));
         assertThat(settings(other)).isEqualTo(usual);
-        eventually(() -> psql("SELECT 1", "host=" + host + " port=" + port).contains("pg_hba.conf rejects"));
-        assertThat(psql("SELECT 1", "host=" + other + " port=" + port)).isEqualTo("1");
+        eventually(() -> isGuestRejected(host, port));
+        assertThat(isGuestRejected(other, port)).isFalse();
 
         Files.writeString(inventory, before);
         assertThat(demo.run("apply", inventory.toString()).exit()).isZero();
         eventually(() -> settings(host).equals(usual));
-        eventually(() -> psql("SELECT 1", "host=" + host + " port=" + port).equals("1"));
+        eventually(() -> !isGuestRejected(host, port));
     }
 
-    /** Through the pooler, which comes by the unix socket and so past rules about addresses. */
+    private static boolean isGuestRejected(String host, String port) throws Exception {
+        return psql("SELECT 1", "host=" + host + " port=" + port, "guest").contains("pg_hba.conf rejects");
+    }
+
     private static String settings(String host) throws Exception {
         return psql(
                 "SELECT concat_ws(' ', current_setting('shared_buffers'), current_setting('work_mem'),"
