@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A database's owner plants code, and every log is turned on. Then Matriarch opens each connection that docs/security.md lists, and handles
- * each kind of secret.
+ * A database's owner plants code, and every log is turned on. Then Matriarch applies, rotates passwords, backs up, drills, checks, branches
+ * and switches over. A major upgrade, a restore and pg_exporter are not covered.
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class AccessOfMatriarchSystemIT {
