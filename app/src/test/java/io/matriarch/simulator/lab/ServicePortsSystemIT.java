@@ -219,6 +219,8 @@ final class ServicePortsSystemIT {
                         "\\! sleep 600"));
         var locked = "exists (select from pg_locks where locktype = 'advisory' and objid = %d)".formatted(port);
         lab.await("the lock", () -> !site.where(locked).isEmpty());
+        // Keepalives begin only once the client has acknowledged the answer, which Linux delays by up to 200 ms.
+        Time.real().rest(Duration.ofSeconds(1));
         lab.cut(host, true);
         Time.real().rest(STALL);
         return site.where("not " + locked).equals(site.hosts()) ? "released" : "held";
