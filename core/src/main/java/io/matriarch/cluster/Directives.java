@@ -2,6 +2,7 @@ package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.LostHosts;
+import io.matriarch.cluster.internal.drain.AwaitedReplay;
 import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.cluster.internal.host.HostProgress;
 import io.matriarch.cluster.internal.site.SiteProgress;
@@ -65,7 +66,8 @@ final class Directives {
                         .flatMap(task -> new TaskOperation(context, id, task).drain())
                         .or(() -> MajorUpgradeProgress.drain(context, id))
                         .or(() -> HostProgress.drain(context, instance))
-                        .flatMap(Drain::order));
+                        .flatMap(Drain::order))
+                .or(() -> AwaitedReplay.in(context).flatMap(replay -> replay.orderFor(id)));
     }
 
     private static Optional<DrainOrder> beforeSwitch(Drain drain) {
@@ -81,19 +83,7 @@ final class Directives {
         return drain.order()
                 .filter(_ -> successor.equals(SitePair.LINK)
                         ? new SiteProgress(context).isReadyToStop()
-                        : Streaming.isConfirmed(context.state(), context.seen(), successor)
-                                && !awaitsReplay(drain, successor));
-    }
-
-    /** Prewarming slows the successor's replay, and clients would wait for its backlog. A lag that lasts does not prevent the switchover. */
-    private static boolean awaitsReplay(Drain drain, InstanceId successor) {
-        var context = drain.context();
-        var server = context.seen().node(successor).postgres();
-        return !context.hasLasted(context.state().change().orElseThrow().startedAt(), drain.longest())
-                && server.flatMap(own -> own.position()
-                                        .flatMap(end -> own.replayed().map(end::bytesAheadOf)))
-                                .orElse(0L)
-                        > ClusterDecider.SWITCHOVER_LAG_BYTES;
+                        : Streaming.isConfirmed(context.state(), context.seen(), successor));
     }
 
     /** Whether the journal has ended the task or the removal for which that work was sent. */

@@ -39,6 +39,7 @@ import io.matriarch.agent.postgres.internal.server.Postmaster;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.RecoveryProgress;
+import io.matriarch.agent.postgres.internal.server.ReplayBlockers;
 import io.matriarch.agent.postgres.internal.server.ScramVerifier;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.ServerProcesses;
@@ -517,6 +518,7 @@ public final class LocalPostgres implements PostgresServer {
             return new Shutdown(postmaster, processes, this::isShutDownOnDisk, waiting)
                     .within(
                             deadline.leftOrAtLeast(Duration.ZERO),
+                            successor.isPresent(),
                             successor.isPresent() || !UpgradeDirectories.isRehearsed(home.data()),
                             upgrade::awaitsLinking);
         } finally {

@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.agent.postgres.internal.server.Postmaster;
+import io.matriarch.agent.postgres.internal.server.ReplayBlockers;
 import io.matriarch.agent.postgres.internal.server.ServerProcesses;
 import io.matriarch.agent.postgres.internal.server.Signal;
 import io.matriarch.agent.postgres.internal.server.Sql;

@@ -7,10 +7,13 @@ import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.internal.server.ServerProcesses;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ShutdownIT {
@@ -31,6 +34,21 @@ class ShutdownIT {
             Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
             assertThat(herd.member(1).server().fitFor(herd.member(2).asUpstream()))
                     .isEqualTo(new Fit.CanStream());
+        }
+    }
+
+    @Test
+    void thePostmasterSavesPgStatStatementsUnlessASuccessorWaits() {
+        var settings = ClusterSettings.defaults()
+                .withParameters(new TreeMap<>(Map.of("shared_preload_libraries", "pg_stat_statements")));
+        try (var herd = Herd.of(1, "", settings, new TreeMap<>())) {
+            herd.bootstrap(1);
+
+            Herd.assertDone(herd.member(1).server().stop(Herd.LIMIT));
+
+            assertThat(herd.member(1).home().data().resolve("pg_stat/pg_stat_statements.stat"))
+                    .exists();
+            assertThat(herd.member(1).log()).contains("database system is shut down");
         }
     }
 

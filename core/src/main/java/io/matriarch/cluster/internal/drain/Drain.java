@@ -3,6 +3,7 @@ package io.matriarch.cluster.internal.drain;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
+import io.matriarch.cluster.internal.common.MemberNames;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -57,6 +58,10 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
         if (report().isPresent() && clients().isEmpty()) {
             return abort.apply("--no-terminate needs an orchestrator, and an agent of its release on " + instance);
         }
+        var obstacle = replay().filter(_ -> clients().isPresent()).flatMap(AwaitedReplay::obstacle);
+        if (obstacle.isPresent()) {
+            return abort.apply(obstacle.get());
+        }
         if (!isIn(Phase.OVERDUE)) {
             return List.of();
         }
@@ -81,7 +86,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     /** Empty if the stop does not wait for clients. */
     public Optional<DrainOrder> order() {
         return clients()
-                .filter(_ -> isNeeded() && !isCheckpointing())
+                .filter(_ -> isNeeded() && !isCheckpointing() && replaying().isEmpty())
                 .map(_ -> new DrainOrder(operation, Optional.empty(), !isTerminationForbidden()));
     }
 
@@ -113,6 +118,14 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
                     usual.deadline(),
                     usual.atDeadline());
         }
+        if (isNeeded() && !replaying().isEmpty()) {
+            return new Operation.Progress(
+                    usual.phase(),
+                    usual.since(),
+                    "WAL replay on " + MemberNames.names(replaying()),
+                    usual.deadline(),
+                    usual.atDeadline());
+        }
         return isIn(Phase.DRAINING)
                 ? new Operation.Progress("draining", usual.since(), waitsFor(), usual.deadline(), usual.atDeadline())
                 : usual;
@@ -130,6 +143,15 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
                         instance,
                         DrainOrder.LONGEST_WAIT.toSeconds(),
                         transactions().isEmpty() ? "" : ": " + String.join(", ", transactions()));
+    }
+
+    private Optional<AwaitedReplay> replay() {
+        return AwaitedReplay.in(context)
+                .filter(replay -> replay.ofPrimary().operation().equals(operation));
+    }
+
+    private List<InstanceId> replaying() {
+        return replay().map(AwaitedReplay::awaited).orElse(List.of());
     }
 
     /** An orchestrator that has just started waits for the first report. */

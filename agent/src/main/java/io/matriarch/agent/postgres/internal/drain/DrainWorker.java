@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres.internal.drain;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.server.ReplayBlockers;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.internal.drain.ClientsReport;
@@ -112,6 +113,11 @@ public final class DrainWorker {
                 new Prewarm(home, ServerSettings.of(config), waiting, () -> isWanted(run))
                         .of(run.order.prewarm().get(), sql);
                 publish(run, Phase.PREWARMED, List.of(), false);
+            } else if (run.order.unblockReplay().isPresent()) {
+                while (isWanted(run)) {
+                    new ReplayBlockers(sql, waiting).clear("a planned stop of the primary waits for WAL replay");
+                    waiting.pause().pause(BETWEEN_LOOKS);
+                }
             } else {
                 drain(run, sql);
             }

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * clean one, and the laggard takes the rest from the next leader.
  *
  * <p>When the checkpoint is on the disk, and nobody is left who writes, sends or archives anything, only the postmaster has to clear its
- * memory away. On a busy machine that takes half a second, in which nobody leads: it is killed.
+ * memory away. On a busy machine that takes half a second, in which nobody leads, so it is killed where a successor waits. Elsewhere
+ * it gets a moment to exit, which is when pg_stat_statements is saved.
  *
  * <p>It also waits until all WAL is archived, or the archive has failed three times, each time for as long as it likes: minutes,
  * when a store does not answer. That gets {@link #ARCHIVE_GRACE} once nothing else is left to do. The next leader archives the rest;
@@ -57,7 +58,8 @@ public final class Shutdown {
      * @param hasSuccessorToArchive false before a major upgrade: a copy that is cut short could not be repeated in time
      * @param awaitsLinking while it holds, a standby gets {@link #RESTARTPOINT_GRACE} beyond {@code patience} to flush its buffers
      */
-    public Outcome within(Duration patience, boolean hasSuccessorToArchive, BooleanSupplier awaitsLinking) {
+    public Outcome within(
+            Duration patience, boolean successorWaits, boolean hasSuccessorToArchive, BooleanSupplier awaitsLinking) {
         if (postmaster.running().isEmpty()) {
             return postmaster.kill();
         }
@@ -73,6 +75,9 @@ public final class Shutdown {
             var nextCheck = waiting.deadline(min(BETWEEN_CHECKS, deadline.leftOrAtLeast(Duration.ZERO)));
             if (waiting.until(
                     nextCheck, BETWEEN_LOOKS, () -> postmaster.running().isEmpty() || isOver())) {
+                if (!successorWaits) {
+                    postmaster.awaitExit(waiting.deadline(IMMEDIATE_PATIENCE));
+                }
                 return postmaster.kill();
             }
             var left = senders();

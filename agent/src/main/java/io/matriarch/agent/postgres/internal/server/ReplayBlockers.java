@@ -1,6 +1,6 @@
-package io.matriarch.agent.postgres;
+package io.matriarch.agent.postgres.internal.server;
 
-import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.Waiting;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  *
  * @see <a href="https://www.postgresql.org/docs/15/hot-standby.html#HOT-STANDBY-CONFLICT">Handling Query Conflicts</a>
  */
-record ReplayBlockers(Sql sql, Waiting waiting) {
+public record ReplayBlockers(Sql sql, Waiting waiting) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplayBlockers.class);
     private static final Duration ANSWER = Duration.ofMillis(500);
@@ -39,7 +39,7 @@ record ReplayBlockers(Sql sql, Waiting waiting) {
                        ELSE false END""";
 
     private static final String RESUME =
-            "SELECT pg_catalog.pg_wal_replay_resume() WHERE pg_catalog.pg_is_wal_replay_paused()";
+            "SELECT pg_catalog.pg_wal_replay_resume() WHERE CASE WHEN pg_catalog.pg_is_in_recovery() THEN pg_catalog.pg_is_wal_replay_paused() END";
 
     private static final String HAS_APPLIED_ALL =
             "SELECT WHERE pg_catalog.pg_last_wal_replay_lsn() >= pg_catalog.pg_last_wal_receive_lsn()";
@@ -49,7 +49,7 @@ record ReplayBlockers(Sql sql, Waiting waiting) {
      *
      * @param reason what waits for the replay, for the log
      */
-    void clear(String reason) {
+    public void clear(String reason) {
         resume(reason);
         waiting.until(waiting.deadline(FOLLOW_UP), BETWEEN_ROUNDS, () -> {
             terminate(reason);
@@ -57,14 +57,14 @@ record ReplayBlockers(Sql sql, Waiting waiting) {
         });
     }
 
-    void resume(String reason) {
+    public void resume(String reason) {
         if (isTrue(connection -> hasRow(connection, RESUME))) {
             LOG.warn("resumed the paused WAL replay: {}", reason);
         }
     }
 
     /** Terminates the sessions that block the replay now, if any does. */
-    void terminate(String reason) {
+    public void terminate(String reason) {
         sql.ask(ANSWER, connection -> {
             try (var statement = connection.createStatement();
                     var rows = statement.executeQuery(TERMINATE)) {
