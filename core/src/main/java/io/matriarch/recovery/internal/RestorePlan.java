@@ -43,6 +43,11 @@ public record RestorePlan(InstanceId host, String repository, SystemArchive.Stor
         return stored.unusable().isEmpty() && path.continuesAfter(reach().end());
     }
 
+    /** Whether it ends in a gap, or at a fork whose segment the archive has only of the parent timeline. */
+    public boolean lacksKnownWal() {
+        return endsInGap() || path.hasOnlyParentsCopy(reach().end());
+    }
+
     public boolean isInFormerRepository() {
         return repository.startsWith("former-");
     }

@@ -184,7 +184,7 @@ public record RestorePlanner(
                         .limit(own.isInFormerRepository() ? 0 : 1)
                         .toList();
             case RecoveryTarget.EndOfBackup _ -> own.isInFormerRepository() ? List.of() : meant.current();
-            case RecoveryTarget.Transaction _, RecoveryTarget.RestorePoint _ -> meant.current();
+            case RecoveryTarget.Transaction _, RecoveryTarget.RestorePoint _ -> meant.withoutDiscardedWal();
         };
     }
 
@@ -211,10 +211,19 @@ public record RestorePlanner(
                 plan -> covers(plan, at) || (isNamed && plans.stream().noneMatch(other -> covers(other, at)));
             case RecoveryTarget.Position(var lsn) -> plan -> !lsn.isAtLeast(plan.end());
             case RecoveryTarget.EndOfWal _ ->
-                plan -> (isNamed || !plan.endsInGap()) && plan.end().equals(furthest);
+                plan -> (isNamed || !plan.lacksKnownWal()) && plan.end().equals(furthest);
             case RecoveryTarget.Transaction _, RecoveryTarget.RestorePoint _, RecoveryTarget.EndOfBackup _ -> _ -> true;
         };
         return List.of(
+                new Condition(
+                        plan -> plan.path()
+                                .contradicted(plan.stored().timeline())
+                                .isEmpty(),
+                        plan ->
+                                "the archive has WAL of timeline %s from before the position at which its history file lets it begin; repair that file, or choose an earlier timeline with --timeline"
+                                        .formatted(plan.path()
+                                                .contradicted(plan.stored().timeline())
+                                                .orElseThrow())),
                 new Condition(
                         plan -> plan.archive().system().equals(system) && reaches.test(plan),
                         plan -> "%s cannot be reached: the WAL of backup %s ends at %s, archived at %s%s"
@@ -223,7 +232,7 @@ public record RestorePlanner(
                                         plan.backup().label(),
                                         plan.end(),
                                         plan.reach().archivedAt(),
-                                        plan.endsInGap()
+                                        plan.lacksKnownWal()
                                                 ? ", because the archive lacks %s (--latest --backup %s restores up to there)"
                                                         .formatted(
                                                                 plan.missing(),

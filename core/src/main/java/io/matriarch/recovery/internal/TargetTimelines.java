@@ -8,6 +8,10 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The timelines that a recovery target may mean in one archive. */
@@ -29,9 +33,38 @@ record TargetTimelines(SystemArchive archive, TimelineLog log) {
                                 archive.wal().stream().map(SystemArchive.WalRun::timeline),
                                 archive.backups().stream().map(SystemArchive.StoredBackup::timeline))
                         .max(Comparator.naturalOrder())
+                        .filter(newest -> !mayBeAbandoned(newest))
                         .stream()
                         .toList()
                 : inThisArchive(log.current());
+    }
+
+    /** Whether a timeline without WAL forks before the end of that one. Either its WAL is missing or its promotion was aborted. */
+    private boolean mayBeAbandoned(Timeline newest) {
+        return archive.forks().stream()
+                .filter(fork -> fork.timeline().compareTo(newest) > 0)
+                .anyMatch(fork -> WalPath.to(fork.timeline(), archive).abandons(newest));
+    }
+
+    /**
+     * Of {@link #current}, those in which a search can find nothing that a failover has given up. The next timeline uses the same transaction
+     * IDs again.
+     */
+    List<Timeline> withoutDiscardedWal() {
+        var ends = new TreeMap<Timeline, Lsn>();
+        archive.wal().forEach(run -> ends.put(run.timeline(), new Lsn((run.last() + 1) * archive.segmentBytes())));
+        var periods = log.current();
+        var pastTheirFork = IntStream.range(1, periods.size())
+                .filter(i -> periods.get(i - 1)
+                        .begins()
+                        .filter(fork ->
+                                !fork.isAtLeast(ends.getOrDefault(periods.get(i).timeline(), Lsn.ZERO)))
+                        .isPresent())
+                .mapToObj(i -> periods.get(i).timeline())
+                .collect(Collectors.toCollection(TreeSet::new));
+        return current().stream()
+                .filter(timeline -> !pastTheirFork.contains(timeline))
+                .toList();
     }
 
     /** Of {@link #current}, those whose WAL at that position no failover has given up. */
@@ -52,7 +85,7 @@ record TargetTimelines(SystemArchive archive, TimelineLog log) {
                 .filter(period -> period.timeline().equals(number))
                 .findFirst()
                 .map(period -> period.system().equals(archive.system()))
-                .orElseGet(() -> !current().isEmpty());
+                .orElseGet(() -> log.periods().isEmpty() || !current().isEmpty());
     }
 
     private List<Timeline> inThisArchive(List<TimelineLog.Period> periods) {

@@ -128,6 +128,29 @@ public record WalPath(SystemArchive archive, List<Step> steps) {
                         && timelineOf(Math.max(run.first(), segment)).equals(run.timeline()));
     }
 
+    /** Whether this path forks in that segment, and the archive has it only of the timeline that is left. */
+    boolean hasOnlyParentsCopy(long segment) {
+        var parent = timelineOf(segment - 1);
+        return !has(segment)
+                && archive.wal().stream()
+                        .anyMatch(run ->
+                                run.timeline().equals(parent) && run.first() <= segment && segment <= run.last());
+    }
+
+    /** A timeline after {@code first} that has WAL from before its fork. A history file has no checksum. */
+    Optional<Timeline> contradicted(Timeline first) {
+        return steps.stream()
+                .filter(step -> step.timeline().compareTo(first) > 0)
+                .filter(step -> {
+                    var index = leading(archive.wal(), run -> run.timeline().compareTo(step.timeline()) < 0);
+                    return index < archive.wal().size()
+                            && archive.wal().get(index).timeline().equals(step.timeline())
+                            && archive.wal().get(index).first() < archive.segmentOf(step.begin());
+                })
+                .map(Step::timeline)
+                .findFirst();
+    }
+
     /** Whether that timeline has archived WAL beyond the point at which this path leaves it. */
     public boolean abandons(Timeline timeline) {
         return archive.wal().stream()

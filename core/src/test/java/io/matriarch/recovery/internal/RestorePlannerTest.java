@@ -131,6 +131,40 @@ final class RestorePlannerTest {
                 .allMatch(why -> why.startsWith("no backup"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"39, 40 on 2", "40, --timeline"})
+    void aTransactionIsNotLookedForInWalThatAFailoverHasDiscarded(int lastSegment, String expected) {
+        forks.removeLast();
+        wal.removeLast();
+        wal.set(1, run(2, 15, lastSegment, 33, 59));
+
+        assertThat(plan(Restoration.to(new RecoveryTarget.Transaction(4711)))).contains(expected);
+    }
+
+    @Test
+    void theLatestIsRefusedIfOnlyTheParentTimelineHasTheSegmentOfTheFork() {
+        wal.removeLast();
+        var latest = Restoration.to(new RecoveryTarget.EndOfWal());
+        assertThat(plan(latest)).startsWith("40 on 3");
+
+        wal.set(1, run(2, 15, 40, 33, 59));
+        assertThat(plan(latest)).contains("the archive lacks 000000030000000000000028");
+
+        log = TimelineLog.NONE;
+        assertThat(plan(latest)).contains("choose with --timeline");
+        assertThat(plan(new Restoration(latest.target(), Optional.empty(), Optional.of(new Timeline(2)), false)))
+                .startsWith("40 on 2");
+    }
+
+    @Test
+    void aHistoryFileThatTheArchivedWalContradictsIsNotFollowed() {
+        wal.set(1, run(2, 15, 45, 33, 59));
+        forks.set(1, fork(3, 2, 44));
+
+        assertThat(plan(Restoration.to(new RecoveryTarget.Position(new Lsn(42 * SEGMENT)))))
+                .contains("WAL of timeline 3 from before");
+    }
+
     @Test
     void aTimelineNumberMeansTheVersionThatHadItLast() {
         var upgraded = new SystemIdentifier("1");

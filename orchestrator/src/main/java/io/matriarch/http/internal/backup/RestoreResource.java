@@ -172,7 +172,7 @@ public record RestoreResource(RestorePlanning planning) {
                             warnings.add("the WAL ends at %s, and there may be more in what cannot be read: %s"
                                     .formatted(plan.reach().archivedAt(), problem)));
         }
-        if (asked.restoration().target() instanceof RecoveryTarget.EndOfWal && plan.endsInGap()) {
+        if (asked.restoration().target() instanceof RecoveryTarget.EndOfWal && plan.lacksKnownWal()) {
             warnings.add("recovery ends at %s, because the archive lacks %s".formatted(plan.end(), plan.missing()));
         }
         if (RestorePlan.isSearchedFor(asked.restoration().target())) {
