@@ -1181,6 +1181,7 @@ export interface ReplayedOrigin {
   cluster: ClusterName;
   restoration: ReplayedRestoration;
   archive?: boolean;
+  workers?: boolean;
 }
 
 export interface ReplayedOwnSettings {

@@ -12,6 +12,7 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.Interior;
 import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.ParameterChange;
 import io.matriarch.protocol.spec.Periphery;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
@@ -64,6 +65,27 @@ class StanzaTakeoverTest {
 
         assertThat(archives(scene.commanded(apply(false)))).isFalse();
         assertThat(archives(scene.commanded(apply(true)))).isTrue();
+    }
+
+    @Test
+    void onlyAnInventoryThatSaysSoGivesACopyItsBackgroundWorkers() {
+        var with = copy(false);
+        var without = with.withInterior(new Interior(
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                with.inside().origin().map(origin -> origin.withWorkers(false))));
+        var noOrigin = Scene.declaration().settings().withPeriphery(with.around());
+        var scene = Scene.aCluster();
+        scene.happened(new ClusterReconfigured(without, scene.now())).commanded(TAKE_OVER);
+
+        assertThat(scene.state().settings().inside().runsWorkers()).isFalse();
+        assertThat(noOrigin.asDated(without, scene.now()).inside().runsWorkers())
+                .isFalse();
+        assertThat(with.asDated(without, scene.now()).inside().runsWorkers()).isTrue();
+        assertThat(without.asDated(with, scene.now()).inside().runsWorkers()).isTrue();
+        assertThat(ParameterChange.of(without, with).readAtStart()).containsExactly("max_worker_processes");
+        assertThat(with.parameterMark()).isNotEqualTo(without.parameterMark());
     }
 
     @Test

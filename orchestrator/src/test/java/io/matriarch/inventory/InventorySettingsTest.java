@@ -161,19 +161,22 @@ class InventorySettingsTest {
     void beginsWithTheDataOfAnotherClusterWhereItIsSaid() {
         assertThat(originWith("pg_pitr: { cluster: pg-meta, time: '2026-01-02 03:04:05+01', set: latest }"))
                 .contains(new Origin(
-                        new ClusterName("pg-meta"),
-                        Restoration.to(new RecoveryTarget.Moment(Instant.parse("2026-01-02T02:04:05Z")))));
+                                new ClusterName("pg-meta"),
+                                Restoration.to(new RecoveryTarget.Moment(Instant.parse("2026-01-02T02:04:05Z"))))
+                        .withWorkers(false));
         assertThat(originWith("pg_pitr: { xid: 4711, exclusive: true, timeline: 3 }"))
                 .contains(new Origin(
-                        new ClusterName("orders"),
-                        new Restoration(
-                                new RecoveryTarget.Transaction(4711),
-                                Optional.empty(),
-                                Optional.of(new Timeline(3)),
-                                true)));
+                                new ClusterName("orders"),
+                                new Restoration(
+                                        new RecoveryTarget.Transaction(4711),
+                                        Optional.empty(),
+                                        Optional.of(new Timeline(3)),
+                                        true))
+                        .withWorkers(false));
         assertThat(originWith("pg_pitr: { archive: false }").map(Origin::archives))
                 .contains(false);
-        assertThat(originWith("pg_pitr: {}"))
+        assertThat(originWith("pg_pitr: {}").map(Origin::runsWorkers)).contains(false);
+        assertThat(originWith("pg_pitr: { workers: true }"))
                 .contains(new Origin(new ClusterName("orders"), Restoration.to(new RecoveryTarget.EndOfWal())));
     }
 

@@ -166,7 +166,8 @@ public record ClusterSettings(
         return mark(parameters + " archived=" + around().backups().isPresent()
                 + inside().tuning().map(TuningSpec::toString).orElse("")
                 + around().listen().map(" listens=%s"::formatted).orElse("")
-                + (usesTls() ? " tls" : "") + new DefaultParameters(this).mark());
+                + (usesTls() ? " tls" : "") + (inside().runsWorkers() ? "" : " no workers")
+                + new DefaultParameters(this).mark());
     }
 
     /** The same for all that these settings say of the inside of PostgreSQL: roles, databases, privileges and access. */
@@ -471,8 +472,9 @@ public record ClusterSettings(
                         .map(former -> role.with(details -> details.asDated(former.more(), now)))
                         .orElse(role))
                 .toList());
-        return interior.map(inside -> dated.withInterior(inside.asDated(before.inside())))
-                .orElse(dated);
+        return interior.isPresent() || !before.inside().runsWorkers()
+                ? dated.withInterior(inside().asDated(before.inside()))
+                : dated;
     }
 
     /** These settings, where what was not declared before is declared at this moment. */

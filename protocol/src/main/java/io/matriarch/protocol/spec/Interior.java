@@ -83,6 +83,11 @@ public record Interior(
         return new Interior(privileges, farewells, access, origin.map(Origin::archiving), upstream, tuning, replicator);
     }
 
+    /** False in a cluster from {@code pg_pitr}, until its inventory says {@code workers: true}. */
+    public boolean runsWorkers() {
+        return origin.map(Origin::runsWorkers).orElse(true);
+    }
+
     Interior asDated(Interior before) {
         return new Interior(
                 privileges,
@@ -93,8 +98,10 @@ public record Interior(
                                 .orElse(one))
                         .toList(),
                 access,
-                // An inventory can turn archiving on, but an older one must not turn it off again.
-                before.origin.map(first -> origin.map(Origin::archives).orElse(true) ? first.archiving() : first),
+                // An inventory can turn archiving and workers on, but an older one must not turn them off again.
+                before.origin
+                        .map(first -> origin.map(Origin::archives).orElse(true) ? first.archiving() : first)
+                        .map(first -> origin.map(Origin::runsWorkers).orElse(false) ? first.withWorkers(true) : first),
                 upstream,
                 tuning,
                 replicator);

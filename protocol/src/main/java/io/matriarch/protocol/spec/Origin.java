@@ -9,14 +9,25 @@ import java.util.Optional;
  *
  * @param cluster whose backup; it has to be in the repository of this one
  * @param archive false if the cluster writes to no repository, not even to one of its own; absent otherwise
+ * @param workers false while the cluster has no background workers, which would run its source's scheduled jobs; absent otherwise
  */
 public record Origin(
         ClusterName cluster,
         Restoration restoration,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> archive) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> archive,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> workers) {
+
+    /** The parameter that is 0 in a cluster without {@link #workers}. */
+    public static final String WORKERS = "max_worker_processes";
 
     public Origin {
         archive = archive.filter(archives -> !archives);
+        workers = workers.filter(run -> !run);
+    }
+
+    /** Of a cluster that has background workers. */
+    public Origin(ClusterName cluster, Restoration restoration, Optional<Boolean> archive) {
+        this(cluster, restoration, archive, Optional.empty());
     }
 
     /** Of a cluster that archives to the repositories that it owns. */
@@ -30,10 +41,19 @@ public record Origin(
 
     /** The same, of a cluster that archives from now on. */
     public Origin archiving() {
-        return new Origin(cluster, restoration);
+        return new Origin(cluster, restoration, Optional.empty(), workers);
     }
 
-    /** Without {@code archive} it is the text of earlier releases, from which marks of the settings are computed. */
+    public boolean runsWorkers() {
+        return workers.isEmpty();
+    }
+
+    /** The same, of a cluster with or without background workers. */
+    public Origin withWorkers(boolean run) {
+        return new Origin(cluster, restoration, archive, Optional.of(run));
+    }
+
+    /** Marks of the settings are computed from it, so it leaves {@code workers} out, and {@code archive} where that is absent. */
     @Override
     public String toString() {
         return "Origin[cluster=%s, restoration=%s%s]"

@@ -20,10 +20,20 @@ public final class OriginReader {
     private static final String RULE =
             "pg_pitr must be a mapping, such as { cluster: pg-test, time: '2026-01-02 03:04:05+00' }";
 
+    private static final String SUBSCRIPTIONS =
+            "a new cluster from pg_pitr begins with its subscriptions disabled. If its source is gone for good, resume each with"
+                    + " ALTER SUBSCRIPTION name SET (slot_name = 'slot') and ALTER SUBSCRIPTION name ENABLE;"
+                    + " matriarch.subscriptions.csv in the data directory lists them";
+
+    private static final String NO_WORKERS =
+            "a new cluster from pg_pitr has no background workers: no scheduled job, subscription or parallel query runs."
+                    + " If its source is gone for good, or once you have removed the source's jobs, add workers: true to pg_pitr";
+
     /** Each excludes the others; without any of them all archived WAL is applied. */
     private static final List<String> TARGETS = List.of("time", "lsn", "xid", "name");
 
-    private static final List<String> KEYS = List.of("cluster", "type", "set", "timeline", "exclusive", "archive");
+    private static final List<String> KEYS =
+            List.of("cluster", "type", "set", "timeline", "exclusive", "archive", "workers");
 
     /** How the distribution goes about it; here a cluster is made as any other. */
     private static final List<String> NOT_NEEDED =
@@ -62,8 +72,13 @@ public final class OriginReader {
                 .adjusted(
                         options.at(),
                         "pg_pitr applies only when the cluster is created; use matriarch restore for an existing cluster");
+        var workers = options.get("workers").flatMap(reader::bool).orElse(false);
+        reader.findings().adjusted(options.at(), SUBSCRIPTIONS);
+        if (!workers) {
+            reader.findings().adjusted(options.at(), NO_WORKERS);
+        }
         return Optional.of(new Origin(
-                cluster.get(), restoration.get(), options.get("archive").flatMap(reader::bool)));
+                cluster.get(), restoration.get(), options.get("archive").flatMap(reader::bool), Optional.of(workers)));
     }
 
     /** A target that is misspelt would be none, and the cluster would begin with all that is in the archive. */

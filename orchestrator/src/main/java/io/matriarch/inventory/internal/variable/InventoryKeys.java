@@ -271,7 +271,8 @@ public final class InventoryKeys {
         declare(key("pg_extensions", CLUSTER, "", "Extensions whose packages are installed.")
                 .shownAs(settings -> settings.around().extensions()));
         declare(key("pg_pitr", CLUSTER, "", "Create the cluster from another cluster's backup.")
-                .comparedBy(settings -> settings.inside().origin()));
+                .comparedBy(settings -> settings.inside().origin())
+                .shownAs(settings -> "workers: " + settings.inside().runsWorkers()));
     }
 
     private static void declareContents() {

@@ -2,7 +2,9 @@ package io.matriarch.protocol.internal.defaults;
 
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.Origin;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -109,6 +111,11 @@ public record DefaultParameters(ClusterSettings settings) {
         return libraries.isBlank() ? STATEMENTS : libraries + ", " + STATEMENTS;
     }
 
+    /** Those that take precedence over {@code pg_parameters}. */
+    public Map<String, String> forced() {
+        return settings.inside().runsWorkers() ? Map.of() : Map.of(Origin.WORKERS, "0");
+    }
+
     /** These and the declared parameters on a typical server, to tell which of them a change affects. */
     public SortedMap<String, String> withDeclared() {
         var server = Server.typical(settings.majorVersion().orElse(18));
@@ -116,6 +123,7 @@ public record DefaultParameters(ClusterSettings settings) {
         values.putAll(refusable(server.major()));
         changed(NamedSetting.PASSWORD_METHOD).ifPresent(method -> values.put("password_encryption", method));
         values.putAll(settings.parameters());
+        values.putAll(forced());
         values.computeIfPresent(PRELOADED, (_, libraries) -> withStatements(libraries));
         return values;
     }

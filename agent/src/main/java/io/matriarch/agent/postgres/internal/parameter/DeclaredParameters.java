@@ -109,6 +109,7 @@ public final class DeclaredParameters {
             defaults.computeIfPresent(DefaultParameters.PRELOADED, (_, names) -> installed(names, cluster));
             withoutInherited(defaults).forEach(values::putIfAbsent);
         }
+        values.putAll(new DefaultParameters(cluster).forced());
         return new Parameters(cluster.parameterMark(), values, usual, least);
     }
 
