@@ -31,6 +31,18 @@ public record BackrestFiles(Home home) {
     /** A backup, an expiry or a restore is ended when it has done nothing for this long. pgBackRest's own timeouts are shorter. */
     static final Duration IDLE = Duration.ofHours(1);
 
+    /**
+     * The beginning of every restore_command. When a segment cannot be fetched, PostgreSQL asks for the same segment of the parent timeline
+     * (XLogFileReadAnyTLI), which holds discarded commits after the fork. Its first request is always the right one, so each request is noted,
+     * and the same process gets no earlier timeline of that segment. The note is overwritten in place, which also works on a full disk.
+     */
+    static final String NO_PARENT_TIMELINE = String.join(
+            "; ",
+            "set -- %f",
+            "read -r pid last 2>/dev/null <matriarch.wal-request",
+            "case $1 in *.history) ;; *) [ \"$pid ${last#????????}\" = \"$PPID ${1#????????}\" ] && [ \"$last\" '>' \"$1\" ] && exit 1;; esac",
+            "echo \"$PPID $1\" 1<>matriarch.wal-request || exit 1; ");
+
     private static final String PUSH_SCRIPT = "archive-push.sh";
 
     private static final String PUSH_SCRIPT_TEXT = resource(PUSH_SCRIPT);
@@ -140,14 +152,16 @@ public record BackrestFiles(Home home) {
 
     /**
      * PostgreSQL's restore_command. It fetches no history file: the archive may know timelines that the leader has not come by, and
-     * recovery would follow the newest.
+     * recovery would follow the newest. Every failure exits with 1, so that a standby tries again. The other site's stanza is asked only if
+     * the first lacks the file (1) or does not exist (103).
      */
     public String restoreCommand(ServerSettings settings) {
         var get = stanzas(settings).stream()
                 .map(stanza -> "%s --config=%s --stanza=%s archive-get %%f \"%%p\""
                         .formatted(PROGRAM, quoted(configuration()), stanza))
-                .collect(Collectors.joining(" || "));
-        return "case %%f in *.history) exit 1;; esac; command -v %s >/dev/null && %s || exit 1".formatted(PROGRAM, get);
+                .collect(Collectors.joining("; case $? in 0) exit 0;; 1|103) ;; *) exit 1;; esac; "));
+        return "case %%f in *.history) exit 1;; esac; command -v %s >/dev/null || exit 1; %s%s || exit 1"
+                .formatted(PROGRAM, NO_PARENT_TIMELINE, get);
     }
 
     /** Where WAL may be archived: two sites that share a repository each archive what they have written. */

@@ -38,6 +38,9 @@ public final class BackrestRestore {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackrestRestore.class);
 
+    /** Names the data with which a {@code pg_pitr} cluster begins. They are a copy of another cluster's. */
+    public static final OperationId FIRST = new OperationId("first");
+
     private final Home home;
     private final ServerFiles files;
     private final ProgramRunner commands;
@@ -65,26 +68,11 @@ public final class BackrestRestore {
             Restoration restoration,
             Consumer<Progress> progress) {
         try {
-            var candidates = sources.leadingTo(
-                            settings.instance(), sources.repositories().all(cluster), restoration)
-                    .iterator();
-            while (true) {
-                var source = candidates.next();
-                try {
-                    make(settings, operation, source, restoration, progress);
-                    return new Outcome.Done();
-                } catch (IOException e) {
-                    if (!candidates.hasNext()
-                            || !RestorePlan.isSearchedFor(restoration.target())
-                            || !String.valueOf(e.getMessage()).contains(BackupRecovery.MISSED)) {
-                        throw e;
-                    }
-                    LOG.info(
-                            "recovery target {} was not reached from backup {}: trying the previous backup",
-                            restoration.target().sentence(),
-                            source.plan().backup().label());
-                }
-            }
+            RestoreSources.tryInTurn(
+                    sources.leadingTo(
+                            settings.instance(), sources.repositories().all(cluster), restoration),
+                    source -> make(settings, operation, source, restoration, progress));
+            return new Outcome.Done();
         } catch (IOException e) {
             return new Outcome.Failed(ServerFiles.describe(e));
         }
@@ -127,6 +115,7 @@ public final class BackrestRestore {
             recovery.recover(
                     isSameSystem ? new HistoryFiles(home.data(), files).highest() : new Timeline(1),
                     Files.exists(home.data().resolve("PG_VERSION")),
+                    operation.equals(FIRST),
                     settings.postgresPassword(),
                     _ -> {});
             new WalVolume(home.data(), files)

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -58,6 +59,17 @@ public record BackupRecovery(
     /** PostgreSQL's words. */
     static final String MISSED = "recovery ended before configured recovery target was reached";
 
+    private static final String WITHIN_BACKUP = "requested recovery stop point is before consistent recovery point";
+
+    /** The target lies before the end of the backup, or in none of the WAL after it. An older backup may reach it. */
+    static final class TargetNotAfterBackup extends IOException {
+        private static final long serialVersionUID = 1;
+
+        TargetNotAfterBackup(String message) {
+            super(message);
+        }
+    }
+
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSx");
 
     /**
@@ -76,6 +88,7 @@ public record BackupRecovery(
             // Whoever cannot be given the password makes a server that nobody could log in to.
             "exit_on_error=on",
             "default_transaction_read_only=off",
+            "search_path=pg_catalog",
             "log_destination=stderr",
             // What it says may end up in the journal, and it is told a password.
             "log_statement=none",
@@ -172,10 +185,12 @@ public record BackupRecovery(
      *
      * @param highest of the cluster's timelines, which this repository may not know
      * @param protectsTablespaces whether a replayed CREATE TABLESPACE fails, as it would write to a location that may be in use
+     * @param isCopy whether the source goes on beside it, or may
      * @param password the superuser's afterwards
      * @return where replay has ended
      */
-    public Lsn recover(Timeline highest, boolean protectsTablespaces, Secret password, Consumer<Double> share)
+    public Lsn recover(
+            Timeline highest, boolean protectsTablespaces, boolean isCopy, Secret password, Consumer<Double> share)
             throws IOException {
         var plan = source.plan();
         var histories = new HistoryFiles(target, files);
@@ -193,33 +208,42 @@ public record BackupRecovery(
         var total = (double) Math.max(1, plan.walBytes(restoration.target()));
         supplyConfiguration();
         Tablespaces.freeze(target, protectsTablespaces);
+        var isolation = new CopyIsolation(target);
+        var statements = "ALTER ROLE %s PASSWORD %s\n%s"
+                .formatted(
+                        Configuration.SUPERUSER,
+                        Quoting.literal(ScramVerifier.of(password.value())),
+                        isCopy ? isolation.statements() : "");
+        FetchedWal fetched;
         try (var prefetch = new WalPrefetch(source.repository(), target, files)) {
-            Periodic.during(() -> replay(password, prefetch.restoreCommand()), () -> {
+            Periodic.during(() -> replay(statements, prefetch), () -> {
                 replayed.prune()
                         .ifPresent(position -> share.accept(
                                 Math.min(1, position.bytesAheadOf(plan.backup().from()) / total)));
                 requireReserves();
             });
+            fetched = prefetch.fetched(plan);
         } finally {
             Tablespaces.freeze(target, false);
         }
         Tablespaces.unlinkDropped(target);
         forgetRecoverySettings();
+        if (isCopy) {
+            isolation.finish();
+            forgetAltered(CopyIsolation.NOT_INHERITED);
+        }
         var written = histories.read(histories.newest());
         var history = Timelines.of(WalPath.to(written.current(), plan.archive().withForks(Timelines.forks(written))));
         if (!history.equals(written)) {
             histories.replace(history);
         }
-        // Without a target, PostgreSQL takes a file that it cannot fetch or read for the end of the archive.
-        if (restoration.target() instanceof RecoveryTarget.EndOfWal
-                && plan.end().bytesAheadOf(history.begin()) >= plan.archive().segmentBytes()) {
+        var early = fetched.whyEndedEarly().filter(_ -> restoration.target() instanceof RecoveryTarget.EndOfWal);
+        if (early.isPresent()) {
             throw new IOException(
-                    "recovery stopped at %s, although the archive goes on to %s: WAL file %s is unreadable; --lsn restores to a position before it"
-                            .formatted(
-                                    history.begin(),
-                                    plan.end(),
-                                    plan.path().nameOf(plan.archive().segmentOf(history.begin()))));
+                    "recovery stopped at %s, before the end of the archive: %s; an LSN before that position can be restored"
+                            .formatted(history.begin(), early.get()));
         }
+        fetched.requireUnused(history.current());
         return history.begin();
     }
 
@@ -254,42 +278,58 @@ public record BackupRecovery(
 
     /** Removes what pgBackRest has added for the recovery. */
     void forgetRecoverySettings() throws IOException {
-        var file = target.resolve("postgresql.auto.conf");
-        var kept = Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
-                .filter(line ->
-                        !line.matches("(restore_command|recovery_target\\w*) = .*|# Recovery settings generated by .*"))
-                .toList();
-        Files.write(file, kept, StandardCharsets.ISO_8859_1);
-        ServerFiles.sync(file);
+        forgetAltered(
+                Pattern.compile("(restore_command|recovery_target\\w*) = .*|# Recovery settings generated by .*"));
         Files.deleteIfExists(target.resolve("recovery.signal"));
     }
 
-    private void replay(Secret password, String restoreCommand) throws IOException {
+    private void forgetAltered(Pattern line) throws IOException {
+        var file = target.resolve("postgresql.auto.conf");
+        var kept = Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+                .filter(line.asMatchPredicate().negate())
+                .toList();
+        Files.write(file, kept, StandardCharsets.ISO_8859_1);
+        ServerFiles.sync(file);
+    }
+
+    private void replay(String statements, WalPrefetch prefetch) throws IOException {
         var words = new ArrayList<>(List.of(programs().of("postgres").toString(), "--single", "-D", target.toString()));
         Stream.concat(
                         ALONE.stream(),
                         Stream.of(
                                 "data_directory=" + target,
-                                "restore_command=" + restoreCommand,
+                                "restore_command=" + prefetch.restoreCommand(),
                                 "recovery_target_timeline=" + timeline()))
                 .forEach(setting -> words.addAll(List.of("-c", setting)));
         words.add("template0");
         var input = target.resolve("restore.sql");
-        files.write(
-                input,
-                "ALTER ROLE %s PASSWORD %s\n"
-                        .formatted(Configuration.SUPERUSER, Quoting.literal(ScramVerifier.of(password.value()))));
+        files.write(input, statements);
         var ran = commands.withShortOutput().runWhileActive(words, input, BackrestFiles.IDLE);
         Files.delete(input);
         switch (ran) {
             case Commands.Ran.Exited exited
             when exited.succeeded() && !Files.exists(target.resolve("recovery.signal")) -> {}
-            case Commands.Ran.Exited exited -> throw new IOException(whyNotRecovered(exited));
+            case Commands.Ran.Exited exited -> throw failure(exited, prefetch.fetched(source.plan()));
             case Commands.Ran.TimedOut _ ->
                 throw new IOException(
                         "recovery was cancelled, or did nothing for " + Durations.text(BackrestFiles.IDLE));
             case Commands.Ran.NotStarted(var why) -> throw new IOException(why);
         }
+    }
+
+    /** After WAL that could not be read, an older backup could only find an earlier restore point of the same name. */
+    private IOException failure(Commands.Ran.Exited exited, FetchedWal fetched) {
+        var why = whyNotRecovered(exited);
+        var isMissed = exited.errors().contains(MISSED);
+        var early = fetched.whyEndedEarly();
+        if (isMissed && early.isPresent()) {
+            return new IOException(early.get() + ". " + why);
+        }
+        var mayBeEarlier = RestorePlan.isSearchedFor(restoration.target())
+                && !source.plan().lacksKnownWal();
+        return exited.errors().contains(WITHIN_BACKUP) || (isMissed && mayBeEarlier)
+                ? new TargetNotAfterBackup(why)
+                : new IOException(why);
     }
 
     private String whyNotRecovered(Commands.Ran.Exited exited) {

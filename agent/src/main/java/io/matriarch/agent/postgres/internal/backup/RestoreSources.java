@@ -15,9 +15,13 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds the backups that lead to a recovery target, in the repositories of this host. */
 public record RestoreSources(Repositories repositories, DataInspection inspection) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreSources.class);
 
     /** Each command of a listing ends when it stalls. */
     private static final Duration TIMEOUT = Duration.ofDays(365);
@@ -61,6 +65,31 @@ public record RestoreSources(Repositories repositories, DataInspection inspectio
                                 .map(one -> new Source(one, plan)))
                         .toList();
         };
+    }
+
+    /** A restore from one source. It has to remove what an earlier one has left. */
+    @FunctionalInterface
+    public interface Attempt {
+        void from(Source source) throws IOException;
+    }
+
+    /** Goes on to the next source for as long as the target turns out not to lie after the backup. */
+    public static void tryInTurn(List<Source> newestFirst, Attempt attempt) throws IOException {
+        for (var source : newestFirst.subList(0, newestFirst.size() - 1)) {
+            try {
+                attempt.from(source);
+                return;
+            } catch (IOException e) {
+                if (!(e instanceof BackupRecovery.TargetNotAfterBackup
+                        || e.getCause() instanceof BackupRecovery.TargetNotAfterBackup)) {
+                    throw e;
+                }
+                LOG.info(
+                        "the recovery target was not reached from backup {}: trying the previous backup",
+                        source.plan().backup().label());
+            }
+        }
+        attempt.from(newestFirst.getLast());
     }
 
     /** The oldest of those that has all tablespaces of {@code data}, else the newest. A manifest can be large, so few are read. */

@@ -3,10 +3,12 @@ package io.matriarch.agent.postgres.internal.backup;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.ServerProcesses;
+import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +25,8 @@ record WalPrefetch(BackrestRepository repository, Path data, ServerFiles files) 
     private static final Duration STOP = Duration.ofSeconds(30);
 
     /**
-     * PostgreSQL takes any failure for the end of the archive, so a file that has not come in time is asked for directly. Without the agent
+     * PostgreSQL takes any failure for the end of the archive, so a file that has not come in time is asked for directly, and each result is
+     * noted for {@link FetchedWal}. An unreadable file is not fatal here, because PostgreSQL reads ahead of its target. Without the agent
      * nothing would watch the disk: an exit code above 125 is fatal. /proc/1 is missing where processes are hidden.
      */
     String restoreCommand() throws IOException {
@@ -34,8 +37,29 @@ record WalPrefetch(BackrestRepository repository, Path data, ServerFiles files) 
                 "--lock-path=" + spool(),
                 "--archive-get-queue-max=" + QUEUE_BYTES,
                 "--process-max=" + PROCESSES));
-        return "test -d /proc/%d || test ! -d /proc/1 || exit 126; %s %s archive-get %%f \"%%p\" || %s archive-get %%f \"%%p\""
-                .formatted(ProcessHandle.current().pid(), get, ahead, get);
+        files.directory(spool());
+        return "test -d /proc/%d || test ! -d /proc/1 || exit 126; "
+                        .formatted(ProcessHandle.current().pid())
+                + BackrestFiles.NO_PARENT_TIMELINE
+                + "%s %s archive-get %%f \"%%p\" || %s archive-get %%f \"%%p\"; ".formatted(get, ahead, get)
+                + "code=$?; echo %%f $code >>%s || exit 126; exit $code".formatted(BackrestFiles.quoted(results()));
+    }
+
+    /** What the recovery has asked for so far. */
+    FetchedWal fetched(RestorePlan plan) throws IOException {
+        var fetched = new FetchedWal(plan);
+        if (Files.exists(results())) {
+            try (var lines = Files.newBufferedReader(results())) {
+                for (var line = lines.readLine(); line != null; line = lines.readLine()) {
+                    fetched.add(line);
+                }
+            }
+        }
+        return fetched;
+    }
+
+    private Path results() {
+        return spool().resolve("results");
     }
 
     /** The asynchronous process outlives the recovery. */

@@ -79,8 +79,6 @@ record BranchJob(JobRun run) {
     private void restrict(CopyServer server, BranchAccess access) throws IOException {
         server.startPrivate();
         try (var sql = server.connect(BranchAccess.MAINTENANCE, sessionOptions())) {
-            // With its slot's name, DROP SUBSCRIPTION here would drop the slot that the cluster reads.
-            sql.values(ANSWER, "UPDATE pg_subscription SET subenabled = false, subslotname = NULL");
             access.distrust();
             access.enforce(sql, database -> server.connect(database, sessionOptions()));
         }

@@ -13,6 +13,7 @@ import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestorePlan;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,14 +54,12 @@ record CopyRestore(JobRun run, int niceness) {
             if (source.equals(sources.getFirst()) || !ServerFiles.describe(e).contains(RestorePlan.LATER_TABLESPACE)) {
                 throw e;
             }
-            run.directory().delete();
-            run.host().files().directory(run.directory().root());
             restore(sources.getFirst(), target);
         }
     }
 
     void to(List<BackrestRepository> among, Restoration restoration) throws IOException {
-        restore(sources(among, restoration).getFirst(), restoration);
+        RestoreSources.tryInTurn(sources(among, restoration), source -> restore(source, restoration));
     }
 
     private List<RestoreSources.Source> sources(List<BackrestRepository> among, Restoration restoration)
@@ -71,6 +70,10 @@ record CopyRestore(JobRun run, int niceness) {
 
     private void restore(RestoreSources.Source source, Restoration restoration) throws IOException {
         var directory = run.directory();
+        if (Files.exists(directory.data())) {
+            directory.delete();
+            run.host().files().directory(directory.root());
+        }
         var backup = source.plan().backup();
         var recovery = new BackupRecovery(
                 run.host().home(),
@@ -89,7 +92,8 @@ record CopyRestore(JobRun run, int niceness) {
             recovery.copy(tablespaces, directory.root().resolve("pgbackrest"), run::progress);
             run.begin("replaying");
             var copied = run.elapsed();
-            var end = recovery.recover(new Timeline(1), true, run.settings().postgresPassword(), run::progress);
+            var end =
+                    recovery.recover(new Timeline(1), true, true, run.settings().postgresPassword(), run::progress);
             run.restored(new JobResult.Restored(
                     backup.label(),
                     backup.bytes(),

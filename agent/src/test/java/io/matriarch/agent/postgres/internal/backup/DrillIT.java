@@ -22,6 +22,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -121,6 +122,33 @@ final class DrillIT {
 
         assertThat(result.problem()).contains(BackupRecovery.MISSED, segment);
         assertThat(restored).asString().contains(segment + " is unreadable");
+    }
+
+    @Test
+    void aPointThatWasMadeDuringABackupIsReachedFromTheBackupBefore() {
+        var isMade = new AtomicBoolean();
+        Herd.assertDone(cluster.backups.take(primary.settings(), BackupType.FULL, _ -> {
+            if (!isMade.getAndSet(true)) {
+                primary.execute("SELECT pg_create_restore_point('during')");
+            }
+        }));
+        var target = new RecoveryTarget.RestorePoint("during");
+        var newest = cluster.backups
+                .look(primary.settings(), true)
+                .backups()
+                .getLast()
+                .label();
+        var operation = new OperationId("during");
+
+        assertThat(cluster.backups.restore(
+                        primary.settings(),
+                        operation,
+                        new Restoration(target, Optional.of(newest), Optional.empty(), false),
+                        _ -> {}))
+                .asString()
+                .contains("before consistent recovery point");
+        Herd.assertDone(cluster.backups.restore(primary.settings(), operation, Restoration.to(target), _ -> {}));
+        cluster.backups.discard(operation);
     }
 
     @Test

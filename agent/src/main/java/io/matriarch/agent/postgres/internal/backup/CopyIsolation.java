@@ -1,0 +1,34 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps the copy of a drill, a branch or a {@code pg_pitr} cluster from acting as its source. It is applied in single-user mode, before any
+ * server runs on the data. That server then has no background workers, and so no scheduled jobs.
+ */
+record CopyIsolation(Path data) {
+
+    /** What an operator needs to resume the subscriptions after a true recovery. */
+    private static final String SUBSCRIPTIONS = "matriarch.subscriptions.csv";
+
+    /** Set by ALTER SYSTEM on the source, these would override the copy's configuration. */
+    static final Pattern NOT_INHERITED = Pattern.compile(
+            "(?i)\\s*(archive_command|archive_library|archive_mode|max_worker_processes)[\\s='].*", Pattern.DOTALL);
+
+    /** One on each line. With its slot's name, even DROP SUBSCRIPTION in the copy would drop the slot that the source reads. */
+    String statements() {
+        return """
+                COPY (SELECT datname, subname, subslotname, subenabled FROM pg_subscription s JOIN pg_database d ON d.oid = s.subdbid) TO %s (FORMAT csv, HEADER)
+                UPDATE pg_subscription SET subenabled = false, subslotname = NULL
+                """.formatted(Quoting.literal(data.resolve(SUBSCRIPTIONS).toString()));
+    }
+
+    /** After the statements have run. */
+    void finish() throws IOException {
+        ServerFiles.sync(data.resolve(SUBSCRIPTIONS));
+    }
+}

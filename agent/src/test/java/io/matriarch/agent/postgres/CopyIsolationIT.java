@@ -1,0 +1,96 @@
+package io.matriarch.agent.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.runtime.Ticker;
+import io.matriarch.testing.Eventually;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** A cluster from {@code pg_pitr}, whose source subscribes to another server. */
+final class CopyIsolationIT {
+
+    private static final String WORKERS =
+            "SELECT count(*) FROM pg_stat_activity WHERE backend_type LIKE 'logical replication%'";
+
+    @Test
+    void aCopyLeavesTheSlotOfItsSourceAloneUntilTheOperatorResumesTheSubscription() {
+        try (var publishers = Herd.streaming(1);
+                var sources = Herd.of(1, "", backedUpTo(BackupSpec.LOCAL), new TreeMap<>())) {
+            sources.bootstrap(1);
+            var publisher = publishers.member(1);
+            var source = sources.member(1);
+            subscribe(source, publisher);
+            source.execute(
+                    "ALTER SYSTEM SET archive_command = 'exit 99'", "ALTER SYSTEM SET max_worker_processes = 20");
+            Herd.assertDone(new Backrest(source.home(), Herd.account(), Ticker.system())
+                    .take(source.settings(), BackupType.FULL, _ -> {}));
+            Herd.assertDone(source.server().kill());
+            publisher.execute("INSERT INTO orders VALUES (2)");
+
+            var repository =
+                    Optional.of(source.home().directory().resolve("backup").toString());
+            var declared = backedUpTo(new BackupSpec(repository, 2, false)).withInterior(copyOf(source, false));
+            try (var copies = Herd.of(2, "", declared, new TreeMap<>())) {
+                copies.bootstrap(1);
+                copies.join(2, 1);
+                var copy = copies.member(1);
+
+                assertThat(copy.query(WORKERS)).isEqualTo("0");
+                assertThat(copy.query("SELECT concat(subenabled, subslotname) FROM pg_subscription"))
+                        .isEqualTo("f");
+                assertThat(copy.query("SHOW archive_command")).doesNotContain("exit 99");
+                assertThat(copies.member(2).query("SHOW max_worker_processes")).isEqualTo("0");
+                assertThat(copies.member(2).home().data().resolve("matriarch.subscriptions.csv"))
+                        .content()
+                        .contains("postgres,feed,feed_slot,t");
+                assertThat(copy.query("SELECT sum(n) FROM orders")).isEqualTo("1");
+
+                var recovered = copy.settings().cluster().withInterior(copyOf(source, true));
+                Herd.assertDone(copy.server().reconfigure(copy.settings().withCluster(recovered)));
+                Herd.assertDone(copy.server().stop(Herd.LIMIT));
+                Herd.assertDone(copy.server().startPrimary());
+                Herd.awaitState(copy, ServerState.RUNNING);
+                copy.execute("ALTER SUBSCRIPTION feed SET (slot_name = 'feed_slot')", "ALTER SUBSCRIPTION feed ENABLE");
+                awaitSum(copy, "3");
+            }
+        }
+    }
+
+    private static void subscribe(Herd.Animal subscriber, Herd.Animal publisher) {
+        publisher.execute("CREATE TABLE orders AS SELECT 1 AS n", "CREATE PUBLICATION feed FOR TABLE orders");
+        subscriber.execute(
+                "CREATE TABLE orders (n int)",
+                "CREATE SUBSCRIPTION feed CONNECTION 'host=%s port=%s user=postgres' PUBLICATION feed WITH (slot_name = feed_slot)"
+                        .formatted(publisher.query("SHOW unix_socket_directories"), publisher.query("SHOW port")));
+        awaitSum(subscriber, "1");
+    }
+
+    private static void awaitSum(Herd.Animal server, String sum) {
+        Eventually.asserting(
+                Herd.LIMIT,
+                () -> assertThat(server.query("SELECT coalesce(sum(n), 0) FROM orders"))
+                        .isEqualTo(sum));
+    }
+
+    private static Interior copyOf(Herd.Animal source, boolean workers) {
+        var origin =
+                new Origin(source.settings().instance().cluster(), Restoration.to(new RecoveryTarget.EndOfBackup()));
+        return new Interior(List.of(), List.of(), Optional.empty(), Optional.of(origin.withWorkers(workers)));
+    }
+
+    private static ClusterSettings backedUpTo(BackupSpec backups) {
+        return ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(Optional.of(backups)));
+    }
+}

@@ -1,0 +1,236 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.Backrest;
+import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.Programs;
+import io.matriarch.agent.postgres.internal.directory.RestoredData;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.wal.DataInspection;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.runtime.Ticker;
+import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The shared repository of a real cluster after a failover. The old primary has archived discarded commits in the segment of the fork and in
+ * the next. Member 2 is the new primary, and member 3 has been stopped since before the fork.
+ */
+final class ForkedArchive implements AutoCloseable {
+
+    enum Kind {
+        WAL_OF_BACKUP,
+        WAL_BEFORE_FORK,
+        PARENT_AT_FORK,
+        CHILD_AT_FORK,
+        WAL_AFTER_FORK,
+        LAST_WAL,
+        HISTORY,
+        TABLE_IN_BACKUP,
+        MANIFEST,
+        BACKUP_INFO,
+        ARCHIVE_INFO
+    }
+
+    enum Damage {
+        TRUNCATED,
+        REMOVED
+    }
+
+    enum Target {
+        IMMEDIATE("backup"),
+        LSN("acknowledged backup before"),
+        XID("acknowledged backup before"),
+        NAME("acknowledged backup before"),
+        TIME("acknowledged backup before"),
+        LATEST("acknowledged backup before later");
+
+        final String rows;
+
+        Target(String rows) {
+            this.rows = rows;
+        }
+    }
+
+    static final String ROWS = "SELECT string_agg(DISTINCT what, ' ' ORDER BY what) FROM orders";
+    static final String REFUSED = "refused: ";
+
+    private final ServerFiles files = new ServerFiles(Herd.account());
+    private final Path repository = Files.createTempDirectory("repository-");
+    private final Map<Kind, String> names = new EnumMap<>(Kind.class);
+    private final Map<Target, RecoveryTarget> targets = new EnumMap<>(Target.class);
+    private final Map<Path, byte[]> originals = new HashMap<>();
+    final Herd herd;
+    final Herd.Animal primary;
+
+    ForkedArchive() throws IOException {
+        Herd.account().own(repository);
+        var shared = Optional.of(new BackupSpec(Optional.of(repository.toString()), 2, false));
+        herd = Herd.of(
+                3, "", ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(shared)), new TreeMap<>());
+        primary = herd.member(2);
+    }
+
+    void failOver() {
+        var old = herd.member(1);
+        herd.bootstrap(1);
+        herd.join(2, 1);
+        herd.join(3, 1);
+        old.execute("CREATE TABLE orders AS SELECT 'backup' AS what");
+        var backups = new Backrest(old.home(), Herd.account(), Ticker.system());
+        Herd.assertDone(backups.take(old.settings(), BackupType.FULL, _ -> {}));
+        var start = backups.look(old.settings(), true).backups().getFirst().from();
+        names.put(Kind.WAL_OF_BACKUP, old.query("SELECT pg_walfile_name('%s')".formatted(start)) + "-.*");
+        names.put(Kind.TABLE_IN_BACKUP, old.query("SELECT pg_relation_filenode('orders')") + "\\.lz4");
+        Herd.assertDone(herd.member(3).server().stop(Herd.LIMIT));
+        names.put(Kind.WAL_BEFORE_FORK, archive(old, "before"));
+        insert(old, "before");
+        herd.awaitStreaming(2, 1);
+        Herd.assertDone(primary.server().promote(Herd.LIMIT));
+        Herd.assertDone(primary.server().converge());
+
+        var xid = primary.query("INSERT INTO orders VALUES ('acknowledged') RETURNING txid_current()");
+        targets.put(Target.XID, new RecoveryTarget.Transaction(Long.parseLong(xid)));
+        targets.put(
+                Target.LSN,
+                new RecoveryTarget.Position(Lsn.parse(primary.query("SELECT pg_current_wal_insert_lsn()"))));
+        primary.execute("SELECT pg_create_restore_point('point')", "SELECT pg_sleep(1)");
+        targets.put(Target.NAME, new RecoveryTarget.RestorePoint("point"));
+        targets.put(Target.TIME, new RecoveryTarget.Moment(Instant.now().truncatedTo(ChronoUnit.MILLIS)));
+        targets.put(Target.IMMEDIATE, new RecoveryTarget.EndOfBackup());
+        targets.put(Target.LATEST, new RecoveryTarget.EndOfWal());
+
+        // The abandoned timeline has every one of those targets too.
+        for (var i = 0; i < 20; i++) {
+            old.execute("INSERT INTO orders SELECT 'discarded' FROM generate_series(1, 1000)");
+        }
+        old.execute("SELECT pg_create_restore_point('point')");
+        names.put(Kind.PARENT_AT_FORK, archive(old, "discarded"));
+        archive(old, "discarded");
+        Herd.assertDone(old.server().kill());
+
+        new Backrest(primary.home(), Herd.account(), Ticker.system()).look(primary.settings(), true);
+        names.put(Kind.CHILD_AT_FORK, archive(primary, "acknowledged"));
+        names.put(Kind.WAL_AFTER_FORK, archive(primary, "later"));
+        names.put(Kind.LAST_WAL, archive(primary, "later"));
+        names.put(Kind.HISTORY, "00000002.history");
+        names.put(Kind.MANIFEST, "backup.manifest");
+        names.put(Kind.BACKUP_INFO, "backup.info");
+        names.put(Kind.ARCHIVE_INFO, "archive.info");
+        assertThat(segment(Kind.CHILD_AT_FORK))
+                .endsWith(segment(Kind.PARENT_AT_FORK).substring(8));
+    }
+
+    private static void insert(Herd.Animal server, String what) {
+        server.execute("INSERT INTO orders VALUES ('%s')".formatted(what));
+    }
+
+    /** Returns the pattern of the file's name in the repository. */
+    private static String archive(Herd.Animal server, String what) {
+        insert(server, what);
+        var name = server.query("SELECT pg_walfile_name(pg_switch_wal())");
+        Eventually.asserting(
+                Herd.LIMIT,
+                () -> assertThat(server.home().data().resolve("pg_wal/archive_status/" + name + ".done"))
+                        .exists());
+        return name + "-.*";
+    }
+
+    String segment(Kind kind) {
+        return Objects.requireNonNull(names.get(kind)).substring(0, 24);
+    }
+
+    /** Returns where the file is, or was. */
+    Path damage(Kind kind, Damage damage) throws IOException {
+        var name = Objects.requireNonNull(names.get(kind));
+        try (var tree = Files.walk(repository)) {
+            var file = tree.filter(one -> one.getFileName().toString().matches(name))
+                    .findFirst()
+                    .orElseThrow();
+            var bytes = Files.readAllBytes(file);
+            originals.put(file, bytes);
+            switch (damage) {
+                case TRUNCATED -> Files.write(file, Arrays.copyOf(bytes, bytes.length / 5));
+                case REMOVED -> Files.delete(file);
+            }
+            return file;
+        }
+    }
+
+    void repair() throws IOException {
+        for (var original : originals.entrySet()) {
+            Herd.account().own(Files.write(original.getKey(), original.getValue()));
+        }
+        originals.clear();
+    }
+
+    /** The rows of the restored data, or {@link #REFUSED} and the reason. Either way the primary has to be as it was. */
+    String restore(Target target) throws IOException {
+        var home = primary.home();
+        var operation = new OperationId("restore");
+        var restore = new BackrestRestore(
+                home,
+                Herd.account(),
+                new RestoreSources(
+                        new Repositories(home, Herd.account(), Ticker.system()),
+                        DataInspection.of(home, Herd.account())));
+        // For a time, an orchestrator takes the timeline from the journal.
+        var timeline = Optional.of(new Timeline(2)).filter(_ -> target == Target.TIME);
+        var restoration =
+                new Restoration(Objects.requireNonNull(targets.get(target)), Optional.empty(), timeline, false);
+
+        var outcome = restore.make(
+                primary.settings(), primary.settings().instance().cluster(), operation, restoration, _ -> {});
+
+        assertThat(primary.query(ROWS)).isEqualTo(Target.LATEST.rows);
+        if (outcome instanceof Outcome.Failed(var why)) {
+            assertThat(ServerFiles.siblings(home.data(), ".")).isEmpty();
+            return REFUSED + why;
+        }
+        var rows = rowsIn(RestoredData.of(home.data(), operation));
+        restore.discard(operation);
+        return rows;
+    }
+
+    private String rowsIn(Path data) throws IOException {
+        var major =
+                Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip());
+        var program = Programs.require(primary.home(), major).of("postgres");
+        files.write(data.resolve("query"), "COPY (%s) TO '%s'\n".formatted(ROWS, data.resolve("rows")));
+        BackrestRepository.outputOf(new ProgramRunner(Herd.account(), data)
+                .runWhileActive(
+                        List.of(program.toString(), "--single", "-F", "-D", data.toString(), "postgres"),
+                        data.resolve("query"),
+                        Herd.LIMIT));
+        return Files.readString(data.resolve("rows")).strip();
+    }
+
+    @Override
+    public void close() throws IOException {
+        herd.close();
+        files.deleteTree(repository);
+    }
+}
