@@ -33,6 +33,9 @@ final class HostDecisionsTest {
     private static final Software LACKING = Software.of(List.of("missing|extension citext"));
     private static final OperationId DRAIN = new OperationId("drain");
 
+    /** As an agent of release 0.4.0 reports it after a passed check. */
+    private static final Software CHECKED = new Software(NEWER.collations(), List.of(), true);
+
     private static Scene withSecond(Scene scene, Software software) {
         return scene.happened(new HostSoftwareChanged(instance(1), OLD, scene.now()))
                 .happened(new HostSoftwareChanged(instance(2), software, scene.now()));
@@ -64,15 +67,13 @@ final class HostDecisionsTest {
     }
 
     @Test
-    void amcheckClearsAnotherVersionButNotAnotherOrder() {
+    void anotherVersionDiffersDespiteAnEqualSampleAndAPassedCheck() {
         assertThat(NEWER.unlike(OLD)).singleElement().asString().contains("may sort differently", "2.41, not 2.36");
-        assertThat(new Software(NEWER.collations(), List.of(), true).unlike(OLD))
-                .isEmpty();
-        assertThat(new Software(REORDERED.collations(), List.of(), true).unlike(OLD))
-                .hasSize(1);
-        assertThat(new Software(OLD.collations(), List.of(), true).unlike(NEWER))
-                .as("a check from before the other version")
-                .hasSize(1);
+        assertThat(CHECKED.unlike(OLD)).isEqualTo(NEWER.unlike(OLD));
+        assertThat(OLD.unlike(CHECKED)).hasSize(1);
+        assertThat(CHECKED.unlikeItsData()).isEqualTo(NEWER.unlikeItsData());
+        assertThat(successor(afterHostLoss(CHECKED).hostVanishes(3).react())).isEmpty();
+        assertThat(REORDERED.unlike(OLD)).hasSize(1);
         assertThat(NEWER.unlike(NEWER)).isEmpty();
         assertThat(LACKING.unlike(LACKING)).isEmpty();
         assertThat(NEWER.unlikeItsData()).singleElement().asString().contains("built with 2.36");
@@ -80,7 +81,7 @@ final class HostDecisionsTest {
 
     @Test
     void aSwitchoverToAMemberThatDiffersNeedsConsent() {
-        for (var software : List.of(NEWER, REORDERED, LACKING)) {
+        for (var software : List.of(NEWER, CHECKED, REORDERED, LACKING)) {
             var scene = withSecond(Scene.aCluster(), software);
             assertThat(scene.decide(new ClusterCommand.Switchover(Optional.of(instance(2)))))
                     .isInstanceOf(Decision.Refused.class)

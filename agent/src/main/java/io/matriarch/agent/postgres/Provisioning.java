@@ -14,7 +14,6 @@ import io.matriarch.agent.postgres.internal.directory.DataLayout;
 import io.matriarch.agent.postgres.internal.directory.DataReplacement;
 import io.matriarch.agent.postgres.internal.directory.RestoredData;
 import io.matriarch.agent.postgres.internal.directory.WalVolume;
-import io.matriarch.agent.postgres.internal.host.SoftwareSurvey;
 import io.matriarch.agent.postgres.internal.rejoin.BaseBackup;
 import io.matriarch.agent.postgres.internal.rejoin.Comparison;
 import io.matriarch.agent.postgres.internal.server.Configuration;
@@ -174,7 +173,6 @@ final class Provisioning {
                 : fromMember(source, settings, matching, locations, stamp, progress);
         if (outcome instanceof Outcome.Done) {
             identify(settings, source, fresh);
-            SoftwareSurvey.forgetVerdict(home);
             replacement.replaceBy(fresh, there, stamp);
             forgetDamage();
         }
@@ -275,7 +273,6 @@ final class Provisioning {
         if (!Files.isDirectory(restored)) {
             return new Outcome.Failed("no restored data found in " + restored);
         }
-        SoftwareSurvey.forgetVerdict(home);
         var kept = replacement.restore(restored, there, Quarantine.stamp(clock.instant()));
         forgetDamage();
         LOG.info("switched to the restored data; the previous data directory is kept in {}", kept);
@@ -283,7 +280,6 @@ final class Provisioning {
     }
 
     void deleteAll() throws IOException {
-        SoftwareSurvey.forgetVerdict(home);
         replacement.deleteAll();
         owner.retire();
         new ArchiveGate(home, files).forgetOwners();

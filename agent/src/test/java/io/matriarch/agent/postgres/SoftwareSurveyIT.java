@@ -3,19 +3,17 @@ package io.matriarch.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.internal.host.SoftwareSurvey;
-import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
-import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** What a real server says of its collations and files. */
 final class SoftwareSurveyIT {
 
     @Test
-    void findsTheCollationsInUseAndWhatTheHostLacks() throws IOException {
+    void findsTheCollationsInUseAndWhatTheHostLacks() {
         try (var herd = Herd.of(1)) {
             herd.bootstrap(1);
             var server = herd.member(1);
@@ -31,8 +29,7 @@ final class SoftwareSurveyIT {
                     "UPDATE pg_collation SET collcollate = 'xx_XX', collctype = 'xx_XX' WHERE collname = 'gone'",
                     "UPDATE pg_extension SET extname = 'absent' WHERE extname = 'citext'",
                     "UPDATE pg_proc SET probin = '$libdir/absent-3' WHERE proname = 'citext_eq'");
-            var survey = survey(server);
-            var found = survey.found().orElseThrow();
+            var found = survey(server).found().orElseThrow();
 
             assertThat(found.collations()).containsOnlyKeys("ICU sv", "ICU de", "libc C.utf8");
             assertThat(found.collations().values())
@@ -41,13 +38,11 @@ final class SoftwareSurveyIT {
             assertThat(found.missing()).containsExactly("extension absent", "library absent-3", "locale libc xx_XX");
             assertThat(found.unlikeItsData().getFirst()).contains("ICU sv", "built with 1.0");
 
-            survey.checked(found, true);
-            assertThat(survey(server).found().orElseThrow().verified()).isTrue();
             server.execute(
                     "ALTER COLLATION \"it's\" REFRESH VERSION",
                     "UPDATE pg_database SET datcollate = 'xx_XX' WHERE datname = 'a=b c'");
             var later = survey(server).found().orElseThrow();
-            assertThat(later.verified()).isFalse();
+            assertThat(later.unlikeItsData()).noneMatch(what -> what.contains("built with"));
             assertThat(later.missing()).anyMatch(what -> what.endsWith("database a=b c"));
         }
     }
@@ -67,7 +62,7 @@ final class SoftwareSurveyIT {
 
     private static SoftwareSurvey survey(Herd.Animal server) {
         var survey = new SoftwareSurvey(
-                server.home(), new ServerFiles(Herd.account()), new Waiting(Ticker.system(), Pause.real()));
+                server.home(), new Waiting(Ticker.system(), Pause.real()));
         try (var sql = new Sql(() -> Sql.Target.superuser(server.home(), server.settings()), Ticker.system())) {
             survey.advance(sql, server.settings());
         }

@@ -149,11 +149,9 @@ final class PatchingManualSystemIT {
         fleet.hosts.run(next, NEW_VERSION).orThrow();
         assertThat(fleet.run("host undrain pg-test-" + next).output()).contains("may sort differently");
         assertThat(fleet.get("/v1/hosts")).contains("\"differs\"");
-        fleet.run("check pg-test").orThrow();
-        SystemdFleet.await(() -> {
-            var hosts = fleet.get("/v1/hosts");
-            return !hosts.isEmpty() && !hosts.contains("\"differs\"");
-        });
+        assertThat(fleet.run("check pg-test").orThrow()).contains("still needs consent");
+        assertThat(fleet.run("switchover pg-test --candidate pg-test-" + next).output())
+                .contains("may sort differently");
 
         fleet.run("host drain pg-test-" + next).orThrow();
         fleet.hosts.run(next, NEW_ORDER).orThrow();
@@ -179,7 +177,9 @@ final class PatchingManualSystemIT {
         assertThat(fleet.sql(next, "shop", duplicates))
                 .as("before the indexes are rebuilt")
                 .doesNotEndWith("rows 2000");
-        fleet.sql(next, "shop", steps.get(0) + steps.get(2));
+        // An index of this size is sorted in temporary files.
+        fleet.sql(next, "shop", "CREATE TABLE large AS SELECT md5(n::text) FROM generate_series(1, 50000) n; CREATE INDEX ON large (md5);");
+        fleet.sql(next, "shop", "SET maintenance_work_mem = '1MB'; SET temp_file_limit = 0;\n" + steps.get(0) + steps.get(2));
 
         assertThat(fleet.sql(next, "shop", duplicates)).isEqualTo("rows 2000");
         fleet.hosts.run(next, client + "shop -c 'SELECT 1'").orThrow();

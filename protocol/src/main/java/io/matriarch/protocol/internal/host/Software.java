@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * @param collations those in use that a library implements, by provider and locale
  * @param missing the extensions, libraries and locales in use that the host lacks
- * @param verified whether amcheck has found this server's indexes in order under these collations
+ * @param verified has no effect; release 0.4.0 set it after a passed check, and cannot read a report without it
  */
 public record Software(SortedMap<String, Collation> collations, List<String> missing, boolean verified) {
 
@@ -64,7 +64,7 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
         return new Software(collations, missing, false);
     }
 
-    /** A new version may or may not sort differently, and a sample can miss that. So it counts as different until amcheck has decided. */
+    /** Another version always counts as different: a sample can miss a change, and amcheck sees only the present keys of B-trees. */
     public List<String> ordersUnlike(Software primary) {
         var found = new ArrayList<String>();
         collations.forEach((name, own) -> {
@@ -74,16 +74,11 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
                     : " (version %s, not %s)".formatted(own.version(), theirs.version());
             if (!own.order().equals(theirs.order())) {
                 found.add("sorts differently in the collation " + name + versions);
-            } else if (!versions.isEmpty() && !hasVerified(own, theirs) && !primary.hasVerified(theirs, own)) {
+            } else if (!versions.isEmpty()) {
                 found.add("may sort differently in the collation " + name + versions);
             }
         });
         return found;
-    }
-
-    /** Whether amcheck has passed here on indexes that were built with the version of {@code other}. */
-    private boolean hasVerified(Collation own, Collation other) {
-        return verified && own.builtWith().equals(Optional.of(other.version()));
     }
 
     /** All differences, each as a predicate for the member's name. */
@@ -100,7 +95,6 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
     public List<String> unlikeItsData() {
         var found = new ArrayList<String>();
         collations.forEach((name, own) -> own.builtWith()
-                .filter(_ -> !verified)
                 .ifPresent(
                         recorded -> found.add("has version %s of the collation %s, and indexes that were built with %s"
                                 .formatted(own.version(), name, recorded))));

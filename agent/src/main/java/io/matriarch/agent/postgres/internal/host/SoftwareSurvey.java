@@ -5,15 +5,11 @@ import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.catalog.CatalogGuard;
 import io.matriarch.agent.postgres.internal.server.Quoting;
-import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;
-import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.internal.host.SoftwareQuery;
 import io.matriarch.runtime.Deadline;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -41,7 +37,6 @@ public final class SoftwareSurvey {
     private static final Duration FIRST_ANSWERS = Duration.ofMinutes(5);
 
     private final Home home;
-    private final ServerFiles files;
     private final Waiting waiting;
 
     /** The last answer of each database, which stands while that one cannot be asked. */
@@ -52,9 +47,8 @@ public final class SoftwareSurvey {
     private Deadline firstAnswers;
     private volatile Optional<Software> found = Optional.empty();
 
-    public SoftwareSurvey(Home home, ServerFiles files, Waiting waiting) {
+    public SoftwareSurvey(Home home, Waiting waiting) {
         this.home = home;
-        this.files = files;
         this.waiting = waiting;
         due = waiting.deadline(Duration.ZERO);
         firstAnswers = waiting.deadline(FIRST_ANSWERS);
@@ -101,9 +95,7 @@ public final class SoftwareSurvey {
                         PAUSE_FACTOR * Math.min(waiting.ticker().nanos() - beganNanos, ANSWER.toNanos())));
             }
             if (found.isPresent() || rows.size() == databases.size()) {
-                var all =
-                        Software.of(rows.values().stream().flatMap(List::stream).toList());
-                found = Optional.of(new Software(all.collations(), all.missing(), isVerified(all)));
+                found = Optional.of(Software.of(rows.values().stream().flatMap(List::stream).toList()));
             }
         } catch (IOException e) {
             LOG.debug("cannot survey the databases: {}", e.getMessage());
@@ -152,34 +144,5 @@ public final class SoftwareSurvey {
             }
         }
         return rows;
-    }
-
-    /** Notes what amcheck has found under the collations of {@code checked}. */
-    public void checked(Software checked, boolean isSound) throws IOException {
-        if (isSound) {
-            files.write(mark(home), textOf(checked));
-        } else {
-            forgetVerdict(home);
-        }
-    }
-
-    private boolean isVerified(Software now) throws IOException {
-        return !now.collations().isEmpty()
-                && Files.exists(mark(home))
-                && Files.readString(mark(home)).equals(textOf(now));
-    }
-
-    /** It includes the versions in the catalog, so the verdict ends when indexes are rebuilt for another library. */
-    private static String textOf(Software software) {
-        return ProtocolJson.write(software.collations());
-    }
-
-    /** For data that have been replaced. */
-    public static void forgetVerdict(Home home) throws IOException {
-        Files.deleteIfExists(mark(home));
-    }
-
-    private static Path mark(Home home) {
-        return home.directory().resolve("collations-verified");
     }
 }

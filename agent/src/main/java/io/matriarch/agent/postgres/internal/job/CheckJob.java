@@ -38,7 +38,6 @@ record CheckJob(JobRun run) {
                 host.sources().inspection().version().orElseThrow(() -> new IOException("there is no data directory")));
         var port = run.settings().cluster().port();
         awaitExtension();
-        var software = host.software().found();
         var lowered = new AtomicReference<>(List.<String>of());
         // Before 15, only a server without tablespaces can send a base backup to /dev/null.
         var canReadPages = programs.major() >= FIRST_WITH_BLACKHOLE
@@ -57,9 +56,6 @@ record CheckJob(JobRun run) {
                     () -> lowerPriority(sql, lowered));
         } finally {
             run.findings().stream().findFirst().ifPresent(host.damage()::note);
-        }
-        if (software.isPresent()) {
-            host.software().checked(software.get(), run.findings().isEmpty());
         }
         if (run.findings().isEmpty()
                 && (canReadPages

@@ -6,24 +6,13 @@ import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.backup.PageDamage;
 import io.matriarch.agent.postgres.internal.backup.RestoreSources;
-import io.matriarch.agent.postgres.internal.host.SoftwareSurvey;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import java.time.InstantSource;
 import java.util.stream.Stream;
 
 /** What jobs need of their host. */
-public record JobHost(
-        Home home,
-        OsAccount account,
-        Waiting waiting,
-        InstantSource clock,
-        RestoreSources sources,
-        SoftwareSurvey software) {
-
-    public JobHost(Home home, OsAccount account, Waiting waiting, InstantSource clock, RestoreSources sources) {
-        this(home, account, waiting, clock, sources, new SoftwareSurvey(home, new ServerFiles(account), waiting));
-    }
+public record JobHost(Home home, OsAccount account, Waiting waiting, InstantSource clock, RestoreSources sources) {
 
     ServerFiles files() {
         return new ServerFiles(account);

@@ -8,6 +8,7 @@ import io.matriarch.agent.postgres.internal.backup.BackrestRepository;
 import io.matriarch.agent.postgres.internal.backup.BackupExpiry;
 import io.matriarch.agent.postgres.internal.backup.RestoreCheck;
 import io.matriarch.agent.postgres.internal.backup.RestoreSources;
+import io.matriarch.agent.postgres.internal.host.SoftwareSurvey;
 import io.matriarch.agent.postgres.internal.server.Delay;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;
@@ -47,6 +48,7 @@ public final class LocalIntegrity implements IntegrityWork {
     private final JobHost host;
     private final ArchiveWatch watch;
     private final BackupExpiry expiry;
+    private final SoftwareSurvey survey;
     private final JobRunner jobs;
     private final JobPreparations preparations;
     private final Semaphore changed = new Semaphore(0);
@@ -57,6 +59,7 @@ public final class LocalIntegrity implements IntegrityWork {
         this.host = host;
         this.watch = watch;
         this.expiry = expiry;
+        survey = new SoftwareSurvey(host.home(), host.waiting());
         jobs = new JobRunner(host, changed::release);
         preparations = new JobPreparations(host, expiry, changed::release);
     }
@@ -96,7 +99,6 @@ public final class LocalIntegrity implements IntegrityWork {
 
     /** On a thread of its own, because it takes as long as there are databases. */
     private void survey(Supplier<ServerSettings> settings, BooleanSupplier serverAnswers) {
-        var survey = host.software();
         var due = host.waiting().deadline(Duration.ZERO);
         while (!stopped) {
             var before = survey.found();
@@ -122,7 +124,7 @@ public final class LocalIntegrity implements IntegrityWork {
                 settings.cluster().around().backups().flatMap(_ -> watch.health()),
                 jobs.statuses(),
                 preparations.done(),
-                host.software().found());
+                survey.found());
     }
 
     private void follow(JobOrders next, Supplier<ServerSettings> settings) {
