@@ -13,7 +13,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The events of checks, drills, branches and damage, in words. */
 final class IntegritySentences {
@@ -64,10 +63,10 @@ final class IntegritySentences {
                                 Amounts.duration(copy.copying()),
                                 Amounts.bytes(copy.walBytes()),
                                 Amounts.duration(copy.replaying())));
-        return Stream.concat(
-                        restored.stream(),
-                        result.findings().stream().skip(result.failure().isPresent() ? 0 : 1))
-                .toList();
+        var lines = new ArrayList<>(restored.stream().toList());
+        result.findings().stream().skip(result.failure().isPresent() ? 0 : 1).forEach(lines::add);
+        result.unchecked().ifPresent(indexes -> lines.add("indexes that pg_amcheck could not check: " + indexes.words()));
+        return lines;
     }
 
     static String of(HostSoftwareChanged e) {

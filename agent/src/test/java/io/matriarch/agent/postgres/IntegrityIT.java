@@ -102,6 +102,25 @@ final class IntegrityIT {
         }
     }
 
+    @Test
+    void aCheckNamesTheIndexesThatItSkips() {
+        try (var cluster = new JobFixture()) {
+            assertThat(cluster.run(new SideJob.Check()).unchecked()).isEmpty();
+            cluster.primary.execute(
+                    "CREATE INDEX ranges ON ledger USING brin (id)",
+                    "CREATE INDEX words ON ledger USING gin ((ARRAY[note]))",
+                    "UPDATE pg_index SET indisvalid = false WHERE indexrelid = 'ledger_id'::regclass",
+                    "CREATE DATABASE closed TEMPLATE template0 ALLOW_CONNECTIONS false");
+
+            var result = cluster.run(new SideJob.Check());
+
+            assertThat(result.problem()).isEmpty();
+            assertThat(result.unchecked().orElseThrow().first())
+                    .map(name -> name.replace("\"", ""))
+                    .containsExactly("all of database closed", "postgres.public.words", "postgres.public.ledger_id", "postgres.public.ranges");
+        }
+    }
+
     private static void await(JobFixture cluster, Predicate<ArchiveHealth> expected) {
         cluster.look();
         Eventually.asserting(

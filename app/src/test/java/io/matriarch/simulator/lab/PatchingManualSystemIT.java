@@ -149,7 +149,8 @@ final class PatchingManualSystemIT {
         fleet.hosts.run(next, NEW_VERSION).orThrow();
         assertThat(fleet.run("host undrain pg-test-" + next).output()).contains("may sort differently");
         assertThat(fleet.get("/v1/hosts")).contains("\"differs\"");
-        assertThat(fleet.run("check pg-test").orThrow()).contains("still needs consent");
+        fleet.sql(primary, "postgres", "CREATE TABLE tagged (tags int[]); CREATE INDEX ON tagged USING gin (tags);");
+        assertThat(fleet.run("check pg-test").orThrow()).contains("still needs consent", "tagged_tags_idx");
         assertThat(fleet.run("switchover pg-test --candidate pg-test-" + next).output())
                 .contains("may sort differently");
 

@@ -10,6 +10,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.Restoration;
@@ -180,7 +181,9 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                 "create the extension amcheck where it is missing, run pg_amcheck and verify the page checksums"
                         + context.members(id -> command.instance().isEmpty() && !runs(id)).stream()
                                 .map("; %s is left out: it is stopped or unreachable"::formatted)
-                                .collect(Collectors.joining());
+                                .collect(Collectors.joining())
+ + targets.stream().filter(id -> Standing.of(context.state(), id).needsConsent())
+ .map("; the promotion of %s still needs consent after a pass, which covers only the present keys of B-trees (docs/patching.md)"::formatted).collect(Collectors.joining());
             case SideJob.Drill drill ->
                 "restore the %s usable backup of repo%d%s to a new restore point, run pg_amcheck, pg_checksums and %d assertions, and delete the copy"
                         .formatted(

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.internal.job;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.internal.NameList;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.Optional;
  * @param findings damage and failed assertions, one line each; at most {@link #MOST_FINDINGS}
  * @param failure why it could not be carried out to its end
  * @param port where a branch accepts connections
+ * @param unchecked the indexes that a check has skipped, if there are any
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record JobResult(
@@ -18,12 +20,19 @@ public record JobResult(
         Optional<Restored> restored,
         List<String> findings,
         Optional<String> failure,
-        Optional<Integer> port) {
+        Optional<Integer> port,
+        Optional<NameList> unchecked) {
 
     public static final int MOST_FINDINGS = 20;
+    public static final int MOST_UNCHECKED = 100;
 
     public JobResult {
         findings = List.copyOf(findings);
+    }
+
+    /** Of a job that has skipped no index. */
+    public JobResult(Duration took, Optional<Restored> restored, List<String> findings, Optional<String> failure, Optional<Integer> port) {
+        this(took, restored, findings, failure, port, Optional.empty());
     }
 
     /**

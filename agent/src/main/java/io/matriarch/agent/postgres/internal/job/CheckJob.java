@@ -38,6 +38,7 @@ record CheckJob(JobRun run) {
                 host.sources().inspection().version().orElseThrow(() -> new IOException("there is no data directory")));
         var port = run.settings().cluster().port();
         awaitExtension();
+        new UncheckedIndexes(host, run.settings()).reportTo(run);
         var lowered = new AtomicReference<>(List.<String>of());
         // Before 15, only a server without tablespaces can send a base backup to /dev/null.
         var canReadPages = programs.major() >= FIRST_WITH_BLACKHOLE

@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres.internal.job;
 
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.protocol.internal.NameList;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.JobStatus;
 import io.matriarch.protocol.internal.job.Preparation;
@@ -27,6 +28,7 @@ final class JobRun {
     private final CompletableFuture<Preparation> preparation = new CompletableFuture<>();
     private final List<String> findings = new CopyOnWriteArrayList<>();
     private volatile Optional<JobResult.Restored> restored = Optional.empty();
+    private volatile NameList unchecked = NameList.NONE;
     private volatile JobStatus status;
 
     JobRun(JobDirectory directory, Supplier<ServerSettings> settings, Runnable changed) {
@@ -108,6 +110,10 @@ final class JobRun {
         }
     }
 
+    synchronized void skipped(NameList indexes) {
+        unchecked = unchecked.plus(indexes, JobResult.MOST_UNCHECKED);
+    }
+
     private static String shortened(String text) {
         var line = text.replaceAll("[\\s\\p{Cntrl}]+", " ").strip();
         return line.length() <= LONGEST_FINDING ? line : line.substring(0, LONGEST_FINDING) + "...";
@@ -127,7 +133,8 @@ final class JobRun {
                 restored,
                 findings,
                 failures.stream().map(JobRun::shortened).reduce("%s; %s"::formatted),
-                Optional.empty());
+                Optional.empty(),
+ Optional.of(unchecked).filter(indexes -> indexes.total() > 0));
     }
 
     synchronized void report(String phase, JobResult result) {
