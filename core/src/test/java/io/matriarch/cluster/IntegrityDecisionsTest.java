@@ -10,6 +10,7 @@ import io.matriarch.cluster.internal.job.JobDirectives;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.ClusterReconfigured;
+import io.matriarch.protocol.event.HostSoftwareChanged;
 import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.event.PageDamageChanged;
 import io.matriarch.protocol.event.SwitchoverStarted;
@@ -17,6 +18,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.JobStatus;
@@ -215,6 +217,20 @@ final class IntegrityDecisionsTest {
                 .isInstanceOf(Decision.Refused.class)
                 .asString()
                 .contains("not enough disk space");
+    }
+
+    @Test
+    void thePlanOfACheckSaysWhoStillNeedsConsent() {
+        for (var seq : List.of(1, 2)) {
+            var software = Software.of(List.of("collation|libc en_US|2.4%d||aa".formatted(seq)));
+            scene.happened(new HostSoftwareChanged(Scene.instance(seq), software, scene.now()));
+        }
+
+        start(new SideJob.Check());
+
+        assertThat(scene.recorded().toString())
+                .containsOnlyOnce("still needs consent")
+                .contains("promotion of pg-test-2");
     }
 
     @Test

@@ -65,7 +65,8 @@ final class IntegritySentences {
                                 Amounts.duration(copy.replaying())));
         var lines = new ArrayList<>(restored.stream().toList());
         result.findings().stream().skip(result.failure().isPresent() ? 0 : 1).forEach(lines::add);
-        result.unchecked().ifPresent(indexes -> lines.add("indexes that pg_amcheck could not check: " + indexes.words()));
+        result.unchecked()
+                .ifPresent(indexes -> lines.add("indexes that pg_amcheck could not check: " + indexes.words()));
         return lines;
     }
 

@@ -117,7 +117,11 @@ final class IntegrityIT {
             assertThat(result.problem()).isEmpty();
             assertThat(result.unchecked().orElseThrow().first())
                     .map(name -> name.replace("\"", ""))
-                    .containsExactly("all of database closed", "postgres.public.words", "postgres.public.ledger_id", "postgres.public.ranges");
+                    .containsExactly(
+                            "all of database closed",
+                            "postgres.public.words",
+                            "postgres.public.ledger_id",
+                            "postgres.public.ranges");
         }
     }
 

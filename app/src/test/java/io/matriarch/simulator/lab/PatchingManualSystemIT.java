@@ -179,8 +179,14 @@ final class PatchingManualSystemIT {
                 .as("before the indexes are rebuilt")
                 .doesNotEndWith("rows 2000");
         // An index of this size is sorted in temporary files.
-        fleet.sql(next, "shop", "CREATE TABLE large AS SELECT md5(n::text) FROM generate_series(1, 50000) n; CREATE INDEX ON large (md5);");
-        fleet.sql(next, "shop", "SET maintenance_work_mem = '1MB'; SET temp_file_limit = 0;\n" + steps.get(0) + steps.get(2));
+        fleet.sql(
+                next,
+                "shop",
+                "CREATE TABLE large AS SELECT md5(n::text) FROM generate_series(1, 50000) n; CREATE INDEX ON large (md5);");
+        fleet.sql(
+                next,
+                "shop",
+                "SET maintenance_work_mem = '1MB'; SET temp_file_limit = 0;\n" + steps.get(0) + steps.get(2));
 
         assertThat(fleet.sql(next, "shop", duplicates)).isEqualTo("rows 2000");
         fleet.hosts.run(next, client + "shop -c 'SELECT 1'").orThrow();

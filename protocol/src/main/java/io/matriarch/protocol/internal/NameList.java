@@ -22,7 +22,8 @@ public record NameList(List<String> first, long total) {
 
     /** This list and then the other, with at most {@code most} names. */
     public NameList plus(NameList other, int most) {
-        return new NameList(Stream.concat(first.stream(), other.first.stream()).limit(most).toList(), total + other.total);
+        return new NameList(
+                Stream.concat(first.stream(), other.first.stream()).limit(most).toList(), total + other.total);
     }
 
     public String words() {

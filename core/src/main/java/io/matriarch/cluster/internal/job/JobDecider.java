@@ -182,8 +182,12 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                         + context.members(id -> command.instance().isEmpty() && !runs(id)).stream()
                                 .map("; %s is left out: it is stopped or unreachable"::formatted)
                                 .collect(Collectors.joining())
- + targets.stream().filter(id -> Standing.of(context.state(), id).needsConsent())
- .map("; the promotion of %s still needs consent after a pass, which covers only the present keys of B-trees (docs/patching.md)"::formatted).collect(Collectors.joining());
+                        + targets.stream()
+                                .filter(id -> Standing.of(context.state(), id).needsConsent())
+                                .map(
+                                        "; the promotion of %s still needs consent after a pass, which covers only the present keys of B-trees (docs/patching.md)"
+                                                ::formatted)
+                                .collect(Collectors.joining());
             case SideJob.Drill drill ->
                 "restore the %s usable backup of repo%d%s to a new restore point, run pg_amcheck, pg_checksums and %d assertions, and delete the copy"
                         .formatted(

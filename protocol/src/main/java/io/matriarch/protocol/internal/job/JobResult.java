@@ -31,7 +31,12 @@ public record JobResult(
     }
 
     /** Of a job that has skipped no index. */
-    public JobResult(Duration took, Optional<Restored> restored, List<String> findings, Optional<String> failure, Optional<Integer> port) {
+    public JobResult(
+            Duration took,
+            Optional<Restored> restored,
+            List<String> findings,
+            Optional<String> failure,
+            Optional<Integer> port) {
         this(took, restored, findings, failure, port, Optional.empty());
     }
 

@@ -134,7 +134,7 @@ final class JobRun {
                 findings,
                 failures.stream().map(JobRun::shortened).reduce("%s; %s"::formatted),
                 Optional.empty(),
- Optional.of(unchecked).filter(indexes -> indexes.total() > 0));
+                Optional.of(unchecked).filter(indexes -> indexes.total() > 0));
     }
 
     synchronized void report(String phase, JobResult result) {

@@ -37,7 +37,9 @@ record UncheckedIndexes(JobHost host, ServerSettings settings) {
     }
 
     private NameList in(String database) {
-        try (var sql = new Sql(() -> Sql.Target.catalogOf(host.home(), settings, database), host.waiting().ticker())) {
+        try (var sql = new Sql(
+                () -> Sql.Target.catalogOf(host.home(), settings, database),
+                host.waiting().ticker())) {
             return ObjectNames.ask(sql, connection -> ObjectNames.read(connection, SKIPPED, JobResult.MOST_UNCHECKED))
                     .toOptional()
                     .orElseGet(() -> NameList.of("an unknown number in database " + ObjectNames.quoted(database)));

@@ -49,7 +49,10 @@ public final class ObjectNames {
         if (!UNPRINTABLE.matcher(name).find()) {
             return identifier;
         }
-        return "U&" + UNPRINTABLE.matcher(identifier.replace("\\", "\\\\"))
-                .replaceAll(found -> Matcher.quoteReplacement("\\+%06X".formatted(found.group().codePointAt(0))));
+        return "U&"
+                + UNPRINTABLE
+                        .matcher(identifier.replace("\\", "\\\\"))
+                        .replaceAll(found -> Matcher.quoteReplacement(
+                                "\\+%06X".formatted(found.group().codePointAt(0))));
     }
 }
