@@ -1037,6 +1037,7 @@ export interface ReplayedJobResult {
   findings: string[];
   failure?: string;
   port?: number;
+  unchecked?: ReplayedNameList;
 }
 
 export interface ReplayedJobResultRestored {
@@ -1175,6 +1176,11 @@ export interface ReplayedMetricsSpec {
   postgresPort?: number;
   poolerPort?: number;
   logsPort?: number;
+}
+
+export interface ReplayedNameList {
+  first: string[];
+  total: number;
 }
 
 export interface ReplayedOrigin {
@@ -1631,7 +1637,7 @@ export interface Risk {
   outage_seconds?: number;
   /** What the successor lacks now. */
   loss_bytes?: number;
-  /** Absent where nothing bounds the loss. */
+  /** Absent where nothing bounds the loss, which includes a `synchronous_commit` that is lowered or not known. */
   loss_at_most_bytes?: number;
   rto_seconds?: number;
   rpo_bytes?: number;
@@ -1641,6 +1647,8 @@ export interface Risk {
   candidates: Candidate[];
   last_proof?: Proof;
   site?: SiteSummary;
+  /** What else would or might be lost, such as unlogged tables; absent if there is nothing. */
+  loss_notes?: string[];
 }
 
 /** What a caller of the API may do. Each role includes those before it. */

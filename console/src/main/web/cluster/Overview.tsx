@@ -110,6 +110,9 @@ function RiskCard({ cluster }: { cluster: Cluster }) {
                 {bytes(forecast.loss_bytes)}
               </Figure>
             </dl>
+            {forecast.loss_notes?.map((note) => (
+              <p key={note}>Note: {note}</p>
+            ))}
             {forecast.findings.map((finding, index) => (
               <Notice key={index} tone={finding.severity}>
                 {finding.message}

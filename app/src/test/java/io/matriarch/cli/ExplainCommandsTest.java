@@ -12,6 +12,8 @@ import io.matriarch.http.TestApi;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterResumed;
+import io.matriarch.protocol.internal.NameList;
+import io.matriarch.protocol.internal.sync.DurabilityReport;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Failures;
@@ -162,6 +164,21 @@ class ExplainCommandsTest {
         assertThat(api.get("/metrics").response().body())
                 .contains("matriarch_risk_outage_seconds{cls=\"pg-test\"} 10.3")
                 .contains("matriarch_risk_findings{about=\"failover\",cls=\"pg-test\"} 0");
+    }
+
+    @Test
+    void theLossIsNotNoneBesideUnloggedTables() {
+        var unlogged = new NameList(List.of("shop.public.cache"), 3);
+        given(Scene.aQuorumCluster()
+                .withDurability(1, new DurabilityReport(List.of(), 0, NameList.NONE, unlogged, NameList.of("locked"))));
+
+        assertThat(matriarch("risk", "pg-test").out())
+                .contains(
+                        "pg-test: ok",
+                        "Data loss  only in unlogged tables",
+                        "would be empty: shop.public.cache and 2 more",
+                        "not known: locked");
+        assertThat(matriarch("risk").out()).contains("0 B or more");
     }
 
     @Test

@@ -208,8 +208,8 @@ final class HostDecisionsTest {
 
     @Test
     void aHostReturnsOnlyWithItsProxies() {
-        var surveyed = StorageReport.NONE.with(
-                new IntegrityReport(Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.of(OLD)));
+        var surveyed = StorageReport.NONE.with(new IntegrityReport(
+                Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.of(OLD), Optional.empty()));
         for (var trouble : List.of("pgbouncer exited: no such library", "haproxy is not installed")) {
             var scene = returning()
                     .primaryAt(1, END)

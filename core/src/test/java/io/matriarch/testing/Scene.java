@@ -42,10 +42,12 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.site.SiteReport;
+import io.matriarch.protocol.internal.sync.DurabilityReport;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
@@ -498,6 +500,18 @@ public final class Scene {
     /** What it said last, and this of its storage. */
     public Scene withStorage(int seq, StorageReport storage) {
         return with(seq, Optional.of(storage), lastReport(seq).site());
+    }
+
+    public Scene withDurability(int seq, DurabilityReport report) {
+        return withStorage(
+                seq,
+                StorageReport.NONE.with(new IntegrityReport(
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.of(report))));
     }
 
     public Scene withSite(int seq, SiteReport site) {

@@ -22,9 +22,10 @@ import java.util.stream.Stream;
  * @param ties other eligible standbys within 64 kB of the successor, which may as well be promoted
  * @param outageSeconds an estimate
  * @param lossBytes what the successor lacks now
- * @param lossAtMostBytes absent where nothing bounds the loss
+ * @param lossAtMostBytes absent where nothing bounds the loss, which includes a {@code synchronous_commit} that is lowered or not known
  * @param findings the most severe first
  * @param candidates empty in the list of all clusters
+ * @param lossNotes what else would or might be lost, such as unlogged tables; absent if there is nothing
  */
 @Schema("Risk")
 @JsonNaming(SnakeCaseStrategy.class)
@@ -42,7 +43,42 @@ public record Risk(
         List<Finding> findings,
         List<DecisionReport.Candidate> candidates,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Proof> lastProof,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteSummary> site) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteSummary> site,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> lossNotes) {
+
+    /** Without notes on the loss. */
+    public Risk(
+            String cluster,
+            String level,
+            Optional<String> primary,
+            Optional<String> successor,
+            List<String> ties,
+            Optional<Double> outageSeconds,
+            Optional<Long> lossBytes,
+            Optional<Long> lossAtMostBytes,
+            Optional<Long> rtoSeconds,
+            Optional<Long> rpoBytes,
+            List<Finding> findings,
+            List<DecisionReport.Candidate> candidates,
+            Optional<Proof> lastProof,
+            Optional<SiteSummary> site) {
+        this(
+                cluster,
+                level,
+                primary,
+                successor,
+                ties,
+                outageSeconds,
+                lossBytes,
+                lossAtMostBytes,
+                rtoSeconds,
+                rpoBytes,
+                findings,
+                candidates,
+                lastProof,
+                site,
+                Optional.empty());
+    }
 
     /** Without a drill and another site. */
     public Risk(
@@ -158,6 +194,7 @@ public record Risk(
                 findings,
                 List.of(),
                 lastProof,
-                site);
+                site,
+                lossNotes);
     }
 }

@@ -89,7 +89,10 @@ public final class RiskAssessment {
         successor.ifPresent(next -> findDrawbacks(ruling, primary, next));
         new ZoneRisk(state, forecast).finding(successor.isPresent()).ifPresent(findings::add);
         findings.addAll(BackupRisk.of(view, live.at()));
-        var integrity = new IntegrityRisk(state, RecordedObservations.restore(live.observed()), live.at());
+        var seen = RecordedObservations.restore(live.observed());
+        var durability = DurabilityRisk.of(state, seen.node(primary));
+        findings.addAll(durability.findings());
+        var integrity = new IntegrityRisk(state, seen, live.at());
         findings.addAll(integrity.findings());
         live.ages().ifPresent(ages -> findings.addAll(AgeRisk.of(primary, ages)));
         live.disks().ifPresent(disks -> findings.addAll(DiskRisk.of(state.settings(), disks)));
@@ -104,14 +107,15 @@ public final class RiskAssessment {
                 ties(ruling),
                 outage.map(Figures::seconds),
                 loss.map(PossibleLoss::knownBytes),
-                loss.flatMap(PossibleLoss::atMostBytes),
+                loss.flatMap(PossibleLoss::atMostBytes).filter(_ -> durability.isBounded()),
                 Optional.of(state.settings().rto().toSeconds()),
                 Optional.of(state.settings().rpoBytes()),
                 List.copyOf(findings),
                 DecisionReport.of(Optional.empty(), ruling, live.at(), Optional.of(live.observed()))
                         .candidates(),
                 integrity.proof(),
-                live.site().map(SiteSummary::of));
+                live.site().map(SiteSummary::of),
+                Optional.of(durability.notes()).filter(notes -> !notes.isEmpty()));
     }
 
     private void findConditions() {

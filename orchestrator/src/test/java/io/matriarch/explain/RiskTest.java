@@ -22,6 +22,8 @@ import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.NameList;
+import io.matriarch.protocol.internal.sync.DurabilityReport;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.BackupSchedule;
 import io.matriarch.protocol.spec.BackupSpec;
@@ -99,7 +101,7 @@ class RiskTest {
         var scene =
                 aCluster().primaryAt(1, "0/3020000").standbyAt(2, "0/3000000").standbyAt(3, "0/3008000");
 
-        var risk = risk(scene);
+        var risk = risk(scene.withDurability(1, DurabilityReport.NONE));
 
         var failover = (FailoverStarted)
                 Failures.hostLost(scene, "0/3000000", "0/3008000").recorded().getLast();
@@ -114,13 +116,44 @@ class RiskTest {
 
     @Test
     void inQuorumModeNothingIsLostAndNoLeaseIsWaitedFor() {
-        var risk = risk(aQuorumCluster());
+        var risk = risk(aQuorumCluster().withDurability(1, DurabilityReport.NONE));
 
         assertThat(risk.successor()).contains("pg-test-2");
         assertThat(risk.ties()).containsExactly("pg-test-3");
         assertThat(risk.lossAtMostBytes()).contains(0L);
+        assertThat(risk.lossNotes()).isEmpty();
         assertThat(risk.outageSeconds()).contains(1.55);
         assertThat(risk.findings()).isEmpty();
+    }
+
+    @Test
+    void aLoweredSynchronousCommitLeavesNoBoundInEitherMode() {
+        var feed =
+                new DurabilityReport.LoweredCommit(Optional.of("feed"), Optional.empty(), Optional.of("shop"), "off");
+        var report = new DurabilityReport(List.of(feed), 3, NameList.NONE, NameList.NONE, NameList.NONE);
+        for (var scene : List.of(aCluster(), aQuorumCluster())) {
+            var risk = risk(scene.withDurability(1, report));
+
+            assertThat(risk.level()).isEqualTo("warning");
+            assertThat(risk.lossAtMostBytes()).isEmpty();
+            assertThat(risk.findings().getFirst().message())
+                    .startsWith("subscription feed in database shop has synchronous_commit = off")
+                    .endsWith("ALTER SUBSCRIPTION feed SET (synchronous_commit = on);");
+            assertThat(risk.findings().getLast().message()).contains("2 more");
+        }
+    }
+
+    @Test
+    void aPrimaryWithoutACurrentSurveyHasNoBound() {
+        for (var scene : List.of(
+                aQuorumCluster(),
+                aQuorumCluster().withDurability(1, DurabilityReport.NONE).agentVanishes(1))) {
+            assertThat(risk(scene).lossAtMostBytes()).isEmpty();
+            assertThat(risk(scene).lossNotes().orElseThrow())
+                    .singleElement()
+                    .asString()
+                    .contains("not known");
+        }
     }
 
     @Test

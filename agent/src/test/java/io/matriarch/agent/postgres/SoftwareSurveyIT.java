@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.internal.host.SoftwareSurvey;
 import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.protocol.internal.NameList;
 import io.matriarch.protocol.internal.host.Software;
+import io.matriarch.protocol.internal.sync.DurabilityReport;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
+import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 
-/** What a real server says of its collations and files. */
+/** What a real server says of its collations, its files, and what replication does not protect. */
 final class SoftwareSurveyIT {
 
     @Test
@@ -60,9 +63,66 @@ final class SoftwareSurveyIT {
         }
     }
 
+    @Test
+    void findsEachLoweredSynchronousCommitWithAStatementThatRaisesIt() {
+        try (var herd = Herd.of(1)) {
+            herd.bootstrap(1);
+            var server = herd.member(1);
+            assertThat(survey(server).durability()).contains(DurabilityReport.NONE);
+            var odd = "\"a\"\"; b\\\n$1\"";
+            server.execute(
+                    "CREATE SUBSCRIPTION \"Feed\" CONNECTION 'host=/nonexistent password=hidden' PUBLICATION p WITH (connect = false)",
+                    "CREATE ROLE \"all\"; CREATE ROLE careful; CREATE ROLE " + odd,
+                    "ALTER ROLE " + odd + " SET synchronous_commit = 'No'",
+                    "ALTER ROLE \"all\" IN DATABASE postgres SET synchronous_commit = remote_write",
+                    "ALTER ROLE careful SET synchronous_commit = 'TRUE'",
+                    "ALTER DATABASE template1 SET \"Synchronous_Commit\" = local",
+                    "ALTER ROLE ALL SET synchronous_commit = 0");
+
+            var found = survey(server).durability().orElseThrow();
+
+            assertThat(found.lowered())
+                    .map(DurabilityReport.LoweredCommit::subject)
+                    .containsExactly(
+                            "subscription \"Feed\" in database \"postgres\"",
+                            "role U&\"a\"\"; b\\\\\\+00000A$1\"",
+                            "role \"all\" in database \"postgres\"",
+                            "database \"template1\"",
+                            "every role");
+            assertThat(found.toString()).doesNotContain("hidden");
+            found.lowered().forEach(setting -> server.execute(setting.remedy()));
+            var later = survey(server).durability().orElseThrow();
+            assertThat(later.loweredTotal()).isZero();
+            assertThat(later.subscriptions()).isEqualTo(NameList.of("\"postgres\".\"Feed\""));
+        }
+    }
+
+    @Test
+    void findsLockedUnloggedTablesAndSaysWhatALockedCatalogHides() throws SQLException {
+        try (var herd = Herd.of(1)) {
+            herd.bootstrap(1);
+            var server = herd.member(1);
+            for (var number = 10; number < 35; number++) {
+                server.execute("CREATE UNLOGGED TABLE t%d (id serial PRIMARY KEY, note text)".formatted(number));
+            }
+            try (var user = server.superuser()) {
+                Sql.values(user, "BEGIN; LOCK t10");
+                assertThat(survey(server).durability().orElseThrow().unlogged().words())
+                        .startsWith("\"postgres\".\"public\".\"t10\", ")
+                        .endsWith("\"t29\" and 5 more");
+
+                Sql.values(user, "LOCK pg_extension");
+                assertThat(survey(server).durability().orElseThrow().unsurveyed())
+                        .isEqualTo(NameList.of("\"postgres\""));
+
+                Sql.values(user, "LOCK pg_subscription");
+                assertThat(survey(server).durability()).isEmpty();
+            }
+        }
+    }
+
     private static SoftwareSurvey survey(Herd.Animal server) {
-        var survey = new SoftwareSurvey(
-                server.home(), new Waiting(Ticker.system(), Pause.real()));
+        var survey = new SoftwareSurvey(server.home(), new Waiting(Ticker.system(), Pause.real()));
         try (var sql = new Sql(() -> Sql.Target.superuser(server.home(), server.settings()), Ticker.system())) {
             survey.advance(sql, server.settings());
         }

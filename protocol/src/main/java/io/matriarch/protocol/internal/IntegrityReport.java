@@ -6,6 +6,7 @@ import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.internal.job.JobStatus;
 import io.matriarch.protocol.internal.job.Preparation;
+import io.matriarch.protocol.internal.sync.DurabilityReport;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param pageDamage the first sign of a damaged page in this data directory
  * @param archive on a primary with backups
  * @param software once the server that runs now has been asked
+ * @param durability absent while that is not known, and from an agent of release 0.4.0
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record IntegrityReport(
@@ -22,7 +24,8 @@ public record IntegrityReport(
         Optional<ArchiveHealth> archive,
         List<JobStatus> jobs,
         List<Preparation> prepared,
-        Optional<Software> software) {
+        Optional<Software> software,
+        Optional<DurabilityReport> durability) {
 
     public static final IntegrityReport NONE = damaged(Optional.empty());
 
@@ -36,7 +39,7 @@ public record IntegrityReport(
             Optional<ArchiveHealth> archive,
             List<JobStatus> jobs,
             List<Preparation> prepared) {
-        this(pageDamage, archive, jobs, prepared, Optional.empty());
+        this(pageDamage, archive, jobs, prepared, Optional.empty(), Optional.empty());
     }
 
     /** One that says nothing else. */

@@ -76,7 +76,10 @@ public final class RiskCommand extends ClientCommand {
                         risk.primary().orElse("-"),
                         risk.successor().orElse("-"),
                         risk.outageSeconds().map(RiskCommand::estimate).orElse("-"),
-                        risk.lossBytes().map(Amounts::bytes).orElse("-"),
+                        risk.lossBytes()
+                                .map(Amounts::bytes)
+                                .map(bytes -> risk.lossNotes().isPresent() ? bytes + " or more" : bytes)
+                                .orElse("-"),
                         risk.findings().stream().map(Risk.Finding::code).collect(Collectors.joining(", "))));
         return table.lines();
     }
@@ -120,8 +123,12 @@ public final class RiskCommand extends ClientCommand {
     }
 
     private static List<String> forecast(Risk risk) {
-        var loss = EventSentences.words(new PossibleLoss(risk.lossBytes().orElseThrow(), risk.lossAtMostBytes()));
-        return List.of(
+        var possible = new PossibleLoss(risk.lossBytes().orElseThrow(), risk.lossAtMostBytes());
+        var notes = risk.lossNotes().orElse(List.of());
+        var loss = possible.equals(PossibleLoss.NONE) && !notes.isEmpty()
+                ? "only in unlogged tables"
+                : EventSentences.words(possible);
+        var figures = Stream.of(
                 "Successor  " + risk.successor().orElseThrow()
                         + (risk.ties().isEmpty() ? "" : " (tied with %s)".formatted(String.join(", ", risk.ties()))),
                 "Outage     about %s (pg_rto %d s)"
@@ -130,6 +137,7 @@ public final class RiskCommand extends ClientCommand {
                                 risk.rtoSeconds().orElseThrow()),
                 "Data loss  %s (pg_rpo %s)"
                         .formatted(loss, Amounts.bytes(risk.rpoBytes().orElseThrow())));
+        return Stream.concat(figures, notes.stream().map("Note       "::concat)).toList();
     }
 
     private static String estimate(double seconds) {

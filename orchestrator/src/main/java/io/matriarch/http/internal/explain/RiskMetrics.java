@@ -33,7 +33,8 @@ public final class RiskMetrics {
             "site-link",
             "site-role",
             "commits",
-            "agent");
+            "agent",
+            "durability");
 
     private final MultiGauge possible;
     private final MultiGauge outages;
@@ -128,6 +129,7 @@ public final class RiskMetrics {
             case "no-standby-in-other-zone" -> "zones";
             case "commits-wait", "primary-closed" -> "commits";
             case "primary-without-agent" -> "agent";
+            case "asynchronous-commit" -> "durability";
             case "slots-not-ready" -> "slots";
             // The exporter's figures have alerts of their own.
             case "wraparound" -> "";

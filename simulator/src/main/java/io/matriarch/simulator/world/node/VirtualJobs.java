@@ -27,7 +27,8 @@ final class VirtualJobs {
                 orders.prepare().stream()
                         .map(job -> new Preparation(job.id(), Optional.empty(), Optional.empty()))
                         .toList(),
-                Optional.ofNullable(software));
+                Optional.ofNullable(software),
+                Optional.empty());
     }
 
     private static JobStatus status(SideJob job, JobOrders orders) {

@@ -6,8 +6,10 @@ import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.catalog.CatalogGuard;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.protocol.internal.NameList;
 import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.internal.host.SoftwareQuery;
+import io.matriarch.protocol.internal.sync.DurabilityReport;
 import io.matriarch.runtime.Deadline;
 import java.io.IOException;
 import java.sql.Connection;
@@ -23,7 +25,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks every database for its {@link Software}: after each start of the server, for a new database, and regularly. */
+/** Asks every database for its {@link Software} and its part of the {@link DurabilityReport}: after each start of the server, for a new database, and regularly. */
 public final class SoftwareSurvey {
 
     private static final Logger LOG = LoggerFactory.getLogger(SoftwareSurvey.class);
@@ -42,10 +44,14 @@ public final class SoftwareSurvey {
     /** The last answer of each database, which stands while that one cannot be asked. */
     private final Map<String, List<String>> rows = new TreeMap<>();
 
+    /** The unlogged tables of the databases that have answered in the last round. */
+    private final Map<String, NameList> unlogged = new TreeMap<>();
+
     private List<String> startedAt = List.of();
     private Deadline due;
     private Deadline firstAnswers;
     private volatile Optional<Software> found = Optional.empty();
+    private volatile Optional<DurabilityReport> durability = Optional.empty();
 
     public SoftwareSurvey(Home home, Waiting waiting) {
         this.home = home;
@@ -59,9 +65,15 @@ public final class SoftwareSurvey {
         return found;
     }
 
+    /** Empty unless the shared catalogs have answered at the last try. */
+    public Optional<DurabilityReport> durability() {
+        return durability;
+    }
+
     /** The server may be another one when it answers again. */
     public void interrupt() {
         found = Optional.empty();
+        durability = Optional.empty();
     }
 
     /** Does what is due. One thread calls it. */
@@ -77,6 +89,7 @@ public final class SoftwareSurvey {
             var databases = server.values(ANSWER, SoftwareQuery.DATABASES);
             rows.keySet().retainAll(new TreeSet<>(databases));
             var asksAll = due.hasPassed();
+            unlogged.keySet().removeIf(database -> asksAll || !rows.containsKey(database));
             var beganNanos = waiting.ticker().nanos();
             for (var database : databases) {
                 // A login that waits for a locked catalog would keep its connection slot.
@@ -95,9 +108,12 @@ public final class SoftwareSurvey {
                         PAUSE_FACTOR * Math.min(waiting.ticker().nanos() - beganNanos, ANSWER.toNanos())));
             }
             if (found.isPresent() || rows.size() == databases.size()) {
-                found = Optional.of(Software.of(rows.values().stream().flatMap(List::stream).toList()));
+                found = Optional.of(
+                        Software.of(rows.values().stream().flatMap(List::stream).toList()));
             }
+            durability = DurabilityQueries.report(server, databases, unlogged);
         } catch (IOException e) {
+            durability = Optional.empty();
             LOG.debug("cannot survey the databases: {}", e.getMessage());
         }
     }
@@ -106,7 +122,10 @@ public final class SoftwareSurvey {
     private Optional<List<String>> ask(String database, ServerSettings settings) {
         try (var sql = new Sql(() -> Sql.Target.catalogOf(home, settings, database), waiting.ticker())) {
             return switch (sql.ask(ANSWER, connection -> rowsOf(connection, settings))) {
-                case Sql.Answer.Value<List<String>>(var answer) -> Optional.of(answer);
+                case Sql.Answer.Value<List<String>>(var answer) -> {
+                    DurabilityQueries.unloggedTables(sql).ifPresent(tables -> unlogged.put(database, tables));
+                    yield Optional.of(answer);
+                }
                 case Sql.Answer.Rejected<List<String>>(var state, var why)
                 when state.matches("22023|XX000|58P01|42501") -> {
                     LOG.debug("cannot survey database {}: {}", database, why);

@@ -124,7 +124,8 @@ public final class LocalIntegrity implements IntegrityWork {
                 settings.cluster().around().backups().flatMap(_ -> watch.health()),
                 jobs.statuses(),
                 preparations.done(),
-                survey.found());
+                survey.found(),
+                survey.durability());
     }
 
     private void follow(JobOrders next, Supplier<ServerSettings> settings) {
