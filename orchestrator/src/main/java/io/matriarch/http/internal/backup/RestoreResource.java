@@ -23,6 +23,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.job.RestoreQuery;
+import io.matriarch.protocol.internal.sync.DurabilityReport;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestorePlan;
@@ -191,7 +192,27 @@ public record RestoreResource(RestorePlanning planning) {
         plan.problem()
                 .ifPresent(problem ->
                         warnings.add("backup %s: %s".formatted(plan.backup().label(), problem)));
+        subscriptionWarning(context).ifPresent(warnings::add);
         return warnings;
+    }
+
+    /** A publisher goes on from what its slot has confirmed. Every member has pg_subscription, so a standby answers for a primary that is down. */
+    private static Optional<String> subscriptionWarning(DecisionContext context) {
+        var consequence =
+                "publishers do not resend what %s received after the target, so copy the subscribed tables again";
+        var subscriptions = primaryFirst(
+                        context, id -> context.seen().node(id).word().isPresent())
+                .stream()
+                .flatMap(id -> context.seen().node(id).storage().integrityOrNone().durability().stream())
+                .map(DurabilityReport::subscriptions)
+                .findFirst();
+        if (subscriptions.isEmpty()) {
+            return Optional.of(
+                    "it is not known whether the cluster has subscriptions; " + consequence.formatted("those"));
+        }
+        return subscriptions
+                .filter(names -> names.total() > 0)
+                .map(names -> consequence.formatted("these subscriptions") + ": " + names.words());
     }
 
     private static ClusterCommand.Restore command(Call call) {

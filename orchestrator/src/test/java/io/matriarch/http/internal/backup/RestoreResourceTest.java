@@ -2,13 +2,18 @@ package io.matriarch.http.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cluster.LiveInputs;
 import io.matriarch.http.TestApi;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.NameList;
+import io.matriarch.protocol.internal.sync.DurabilityReport;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.testing.Scene;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -51,5 +56,24 @@ final class RestoreResourceTest {
                                     Optional.of(
                                             new Restoration.Source(new SystemIdentifier("7268616322854375442"), 15)))));
         }
+    }
+
+    @Test
+    void thePlanNamesTheSubscriptionsThatAnyMemberReports() throws Exception {
+        try (var api = TestApi.start()) {
+            api.clusters.backedUp(TestApi.TWO, TestApi.START.plusSeconds(60));
+            var feed = new DurabilityReport(List.of(), 0, NameList.of("shop.feed"), NameList.NONE, NameList.NONE);
+
+            assertThat(warnings(api, Scene.aCluster())).contains("not known whether the cluster has subscriptions");
+            assertThat(warnings(api, Scene.aCluster().withDurability(2, feed))).contains("do not resend", "shop.feed");
+            assertThat(warnings(api, Scene.aCluster().withDurability(1, DurabilityReport.NONE)))
+                    .doesNotContain("subscriptions");
+        }
+    }
+
+    private static String warnings(TestApi api, Scene scene) throws Exception {
+        api.clusters.observe(LiveInputs.of(scene.state(), scene.seen(), scene.now(), Optional.empty()));
+        var body = "{\"to\":\"time\",\"target\":\"%s\"}".formatted(TestApi.START.plusSeconds(600));
+        return api.post(PATH + "/plan", body).json().required("warnings").toString();
     }
 }
