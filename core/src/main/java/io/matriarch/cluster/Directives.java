@@ -67,7 +67,9 @@ final class Directives {
                         .or(() -> MajorUpgradeProgress.drain(context, id))
                         .or(() -> HostProgress.drain(context, instance))
                         .flatMap(Drain::order))
-                .or(() -> AwaitedReplay.in(context).flatMap(replay -> replay.orderFor(id)));
+                .or(() -> AwaitedReplay.in(context)
+                        .filter(_ -> !MajorUpgradeProgress.isHeldUp(context))
+                        .flatMap(replay -> replay.orderFor(id)));
     }
 
     private static Optional<DrainOrder> beforeSwitch(Drain drain) {

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.drain.AwaitedReplay;
+import io.matriarch.cluster.internal.drain.DrainWarnings;
 import io.matriarch.protocol.agent.PostgresReport.Replay;
 import io.matriarch.protocol.agent.PostgresReport.Startup;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.drain.DrainOrder;
 import io.matriarch.protocol.upgrade.StepResult;
@@ -39,6 +41,30 @@ class AwaitedReplayTest {
 
         replay(2, Startup.WAITING_FOR_WAL, IDLE);
         assertThat(orders()).containsExactly("drain", "", "");
+    }
+
+    @Test
+    void aConflictThatBeginsDuringTheDrainStillDelaysTheStop() {
+        scene.commanded(SWITCHOVER);
+        afterCheckpoint();
+        var drained = new ClientsReport.Progress(
+                scene.state().change().orElseThrow().operation(), ClientsReport.Phase.DRAINED);
+        scene.withClients(1, new ClientsReport(List.of(), Optional.of(drained)));
+        replay(2, Startup.RECOVERY_CONFLICT, REPORTING);
+        assertThat(scene.react().recorded()).noneMatch(SwitchoverPrepared.class::isInstance);
+
+        replay(2, Startup.WAITING_FOR_WAL, IDLE);
+        assertThat(scene.react().recorded()).anyMatch(SwitchoverPrepared.class::isInstance);
+    }
+
+    @Test
+    void thePlanNamesTheReadersThatWouldBeEnded() {
+        replay(2, Startup.RECOVERY_CONFLICT, REPORTING);
+
+        assertThat(DrainWarnings.of(context(), ((Decision.Accepted) scene.decide(SWITCHOVER)).events()))
+                .singleElement()
+                .asString()
+                .contains("WAL replay on pg-test-2", "pid 7 (report)");
     }
 
     @Test
@@ -93,6 +119,10 @@ class AwaitedReplayTest {
 
         replay(3, Startup.WAITING_FOR_WAL, IDLE);
         assertThat(orders().getFirst()).isEqualTo("drain");
+
+        replay(3, Startup.RECOVERY_CONFLICT, REPORTING);
+        scene.hostVanishes(2);
+        assertThat(orders()).as("while the upgrade cannot go on").containsOnly("");
     }
 
     @Test

@@ -52,15 +52,17 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
      * @param abort makes the events that abort the operation for a reason
      */
     public List<ClusterEvent> then(List<ClusterEvent> stop, Function<String, List<ClusterEvent>> abort) {
+        if (clients().isPresent() && isNeeded()) {
+            var obstacle = replay().flatMap(AwaitedReplay::obstacle);
+            if (obstacle.isPresent() || !replaying().isEmpty()) {
+                return obstacle.map(abort).orElse(List.of());
+            }
+        }
         if (allowsStop()) {
             return stop;
         }
         if (report().isPresent() && clients().isEmpty()) {
             return abort.apply("--no-terminate needs an orchestrator, and an agent of its release on " + instance);
-        }
-        var obstacle = replay().filter(_ -> clients().isPresent()).flatMap(AwaitedReplay::obstacle);
-        if (obstacle.isPresent()) {
-            return abort.apply(obstacle.get());
         }
         if (!isIn(Phase.OVERDUE)) {
             return List.of();

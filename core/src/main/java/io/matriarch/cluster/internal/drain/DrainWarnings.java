@@ -2,6 +2,7 @@ package io.matriarch.cluster.internal.drain;
 
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceTaskStarted;
@@ -41,9 +42,23 @@ public final class DrainWarnings {
 
     /** @param events those that start the operation */
     public static List<String> of(DecisionContext before, List<ClusterEvent> events) {
-        return before.members(id -> events.stream().anyMatch(event -> stops(before.state(), event, id))).stream()
-                .flatMap(id -> beforeStopOf(before, id).stream())
+        var stopped = before.members(id -> events.stream().anyMatch(event -> stops(before.state(), event, id)));
+        var blocked = before.members(id -> stopped.stream().anyMatch(before.state()::isLedBy)
+                && before.seen()
+                        .node(id)
+                        .postgres()
+                        .filter(PostgresReport::replayIsBlocked)
+                        .isPresent());
+        return Stream.concat(
+                        stopped.stream().flatMap(id -> beforeStopOf(before, id).stream()),
+                        blocked.stream().map(id -> ofBlockedReplay(new Drain(before, PLANNED, id))))
                 .toList();
+    }
+
+    private static String ofBlockedReplay(Drain standby) {
+        var readers = standby.transactions();
+        return "WAL replay on %s is paused or blocked; if writes would wait for it, it is resumed and the queries in its way are ended, except with --no-terminate%s"
+                .formatted(standby.instance(), readers.isEmpty() ? "" : ": " + String.join(", ", readers));
     }
 
     public static Optional<String> beforeStopOf(DecisionContext before, InstanceId id) {

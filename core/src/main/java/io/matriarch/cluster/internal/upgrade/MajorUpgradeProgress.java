@@ -190,6 +190,16 @@ public final class MajorUpgradeProgress {
                 .map(StandbyReaders::ofPrimary);
     }
 
+    /** Whether a rehearsed upgrade waits for something else than its drain. It ends no reader meanwhile. */
+    public static boolean isHeldUp(DecisionContext context) {
+        return context.state()
+                .majorUpgrade()
+                .filter(upgrade -> upgrade.phase() == UpgradePhase.REHEARSING
+                        && upgrade.orders().isEmpty()
+                        && drain(context, upgrade.plan().primary()).isEmpty())
+                .isPresent();
+    }
+
     private List<ClusterEvent> refuse(String why) {
         return close(false, "the upgrade was refused, and nothing was changed: " + why);
     }
