@@ -45,6 +45,9 @@ final class Provisioning {
 
     private static final Logger LOG = LoggerFactory.getLogger(Provisioning.class);
 
+    /** By which the data are known that a cluster began with. */
+    private static final OperationId FIRST = new OperationId("first");
+
     private final Home home;
     private final ServerFiles files;
     private final ProgramRunner commands;
@@ -113,10 +116,9 @@ final class Provisioning {
             throws IOException {
         owner.renew();
         installation.configureBackups(settings);
-        var outcome = restore.make(settings, origin.cluster(), BackrestRestore.FIRST, origin.restoration(), progress);
+        var outcome = restore.make(settings, origin.cluster(), FIRST, origin.restoration(), progress);
         if (outcome instanceof Outcome.Done) {
-            replacement.replaceBy(
-                    RestoredData.of(home.data(), BackrestRestore.FIRST), there, Quarantine.stamp(clock.instant()));
+            replacement.replaceBy(RestoredData.of(home.data(), FIRST), there, Quarantine.stamp(clock.instant()));
             installation.configure(settings, new StartAs.Primary(), Configuration.NOBODY);
             LOG.info("initialized from a backup of {}", origin.cluster());
         }

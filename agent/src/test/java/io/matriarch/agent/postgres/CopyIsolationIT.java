@@ -2,7 +2,11 @@ package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -13,7 +17,10 @@ import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -25,7 +32,7 @@ final class CopyIsolationIT {
             "SELECT count(*) FROM pg_stat_activity WHERE backend_type LIKE 'logical replication%'";
 
     @Test
-    void aCopyLeavesTheSlotOfItsSourceAloneUntilTheOperatorResumesTheSubscription() {
+    void aCopyLeavesTheSlotOfItsSourceAloneUntilTheOperatorResumesTheSubscription() throws IOException {
         try (var publishers = Herd.streaming(1);
                 var sources = Herd.of(1, "", backedUpTo(BackupSpec.LOCAL), new TreeMap<>())) {
             sources.bootstrap(1);
@@ -34,6 +41,11 @@ final class CopyIsolationIT {
             subscribe(source, publisher);
             source.execute(
                     "ALTER SYSTEM SET archive_command = 'exit 99'", "ALTER SYSTEM SET max_worker_processes = 20");
+            new InheritedConfiguration(
+                            new TreeMap<>(Map.of("archive_cleanup_command", "exit 99", "wal_level", "logical")),
+                            "host all all 127.0.0.0/8 scram-sha-256\n",
+                            "")
+                    .copyInto(source.home().data(), new ServerFiles(Herd.account()));
             Herd.assertDone(new Backrest(source.home(), Herd.account(), Ticker.system())
                     .take(source.settings(), BackupType.FULL, _ -> {}));
             Herd.assertDone(source.server().kill());
@@ -57,6 +69,12 @@ final class CopyIsolationIT {
                         .contains("postgres,feed,feed_slot,t");
                 assertThat(copy.query("SELECT sum(n) FROM orders")).isEqualTo("1");
 
+                assertThat(copy.query("SHOW archive_cleanup_command")).isEmpty();
+                restoreAgain(copy);
+                assertThat(copy.query("SELECT concat(subenabled, subslotname) FROM pg_subscription"))
+                        .as("after a restore from the source's backup")
+                        .isEqualTo("f");
+
                 var recovered = copy.settings().cluster().withInterior(copyOf(source, true));
                 Herd.assertDone(copy.server().reconfigure(copy.settings().withCluster(recovered)));
                 Herd.assertDone(copy.server().stop(Herd.LIMIT));
@@ -66,6 +84,45 @@ final class CopyIsolationIT {
                 awaitSum(copy, "3");
             }
         }
+    }
+
+    @Test
+    void aCopyOfTheLatestIsRefusedWhileOneOfTwoRepositoriesIsUnreadable() throws IOException {
+        try (var herd = Herd.of(1, "", backedUpTo(BackupSpec.LOCAL), new TreeMap<>())) {
+            herd.bootstrap(1);
+            var source = herd.member(1);
+            var home = source.home();
+            Herd.assertDone(new Backrest(home, Herd.account(), Ticker.system())
+                    .take(source.settings(), BackupType.FULL, _ -> {}));
+            Herd.assertDone(source.server().stop(Herd.LIMIT));
+            Files.move(home.data(), home.directory().resolve("lost"));
+            var file = home.directory().resolve("pgbackrest/pgbackrest.conf");
+            Files.writeString(file, Files.readString(file).replace("[global]", "[global]\nrepo2-path=" + file));
+
+            var latest = Restoration.to(new RecoveryTarget.EndOfWal());
+            assertThat(new Backrest(home, Herd.account(), Ticker.system())
+                            .restore(source.settings(), new OperationId("first"), latest, _ -> {}))
+                    .asString()
+                    .contains("cannot read repo2, which may have later WAL");
+        }
+    }
+
+    private static void restoreAgain(Herd.Animal copy) {
+        var operation = new OperationId("again");
+        var source = new Restoration.Source(
+                copy.report().system().orElseThrow(), copy.report().version().orElseThrow() / 10_000);
+        var target = new Restoration(
+                new RecoveryTarget.EndOfBackup(),
+                Optional.empty(),
+                Optional.of(new Timeline(1)),
+                false,
+                Optional.of(source));
+        Herd.assertDone(new Backrest(copy.home(), Herd.account(), Ticker.system())
+                .restore(copy.settings(), operation, target, _ -> {}));
+        Herd.assertDone(copy.server().stop(Herd.LIMIT));
+        Herd.assertDone(copy.server().takeRestored(operation));
+        Herd.assertDone(copy.server().startPrimary());
+        Herd.awaitState(copy, ServerState.RUNNING);
     }
 
     private static void subscribe(Herd.Animal subscriber, Herd.Animal publisher) {

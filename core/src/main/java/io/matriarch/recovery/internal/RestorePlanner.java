@@ -169,7 +169,7 @@ public record RestorePlanner(
         }
         if (isNamed
                 && !(asked.target() instanceof RecoveryTarget.Moment)
-                && (meant.current().isEmpty() || asked.target() instanceof RecoveryTarget.EndOfBackup)) {
+                && (meant.isSuperseded() || asked.target() instanceof RecoveryTarget.EndOfBackup)) {
             return Stream.concat(
                             meant.at(own.backup().endedAt()).reversed().stream(),
                             Stream.of(own.stored().timeline()))
@@ -178,7 +178,7 @@ public record RestorePlanner(
         return switch (asked.target()) {
             case RecoveryTarget.Moment(var at) -> meant.at(at);
             case RecoveryTarget.Position(var lsn) -> meant.having(lsn);
-            case RecoveryTarget.EndOfWal _ when isNamed -> meant.current();
+            case RecoveryTarget.EndOfWal _ when isNamed -> meant.withoutDiscardedWal();
             case RecoveryTarget.EndOfWal _ ->
                 meant.current().stream()
                         .limit(own.isInFormerRepository() ? 0 : 1)

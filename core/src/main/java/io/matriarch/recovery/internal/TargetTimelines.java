@@ -39,6 +39,11 @@ record TargetTimelines(SystemArchive archive, TimelineLog log) {
                 : inThisArchive(log.current());
     }
 
+    /** Whether the journal has gone on to another system, as after a major upgrade. */
+    boolean isSuperseded() {
+        return !log.periods().isEmpty() && current().isEmpty();
+    }
+
     /** Whether a timeline without WAL forks before the end of that one. Either its WAL is missing or its promotion was aborted. */
     private boolean mayBeAbandoned(Timeline newest) {
         return archive.forks().stream()
@@ -47,7 +52,7 @@ record TargetTimelines(SystemArchive archive, TimelineLog log) {
     }
 
     /**
-     * Of {@link #current}, those in which a search can find nothing that a failover has given up. The next timeline uses the same transaction
+     * Of {@link #current}, those whose archived WAL has nothing that a failover has given up. The next timeline uses the same transaction
      * IDs again.
      */
     List<Timeline> withoutDiscardedWal() {
@@ -85,7 +90,7 @@ record TargetTimelines(SystemArchive archive, TimelineLog log) {
                 .filter(period -> period.timeline().equals(number))
                 .findFirst()
                 .map(period -> period.system().equals(archive.system()))
-                .orElseGet(() -> log.periods().isEmpty() || !current().isEmpty());
+                .orElseGet(() -> !isSuperseded());
     }
 
     private List<Timeline> inThisArchive(List<TimelineLog.Period> periods) {

@@ -133,12 +133,15 @@ final class RestorePlannerTest {
 
     @ParameterizedTest
     @CsvSource({"39, 40 on 2", "40, --timeline"})
-    void aTransactionIsNotLookedForInWalThatAFailoverHasDiscarded(int lastSegment, String expected) {
+    void neitherATransactionNorANamedBackupLeadsIntoWalThatAFailoverHasDiscarded(int lastSegment, String expected) {
         forks.removeLast();
         wal.removeLast();
         wal.set(1, run(2, 15, lastSegment, 33, 59));
 
         assertThat(plan(Restoration.to(new RecoveryTarget.Transaction(4711)))).contains(expected);
+        assertThat(plan(new Restoration(
+                        new RecoveryTarget.EndOfWal(), Optional.of(label(40)), Optional.empty(), false)))
+                .contains(expected);
     }
 
     @Test
@@ -152,6 +155,8 @@ final class RestorePlannerTest {
 
         log = TimelineLog.NONE;
         assertThat(plan(latest)).contains("choose with --timeline");
+        assertThat(plan(new Restoration(latest.target(), Optional.of(label(40)), Optional.empty(), false)))
+                .contains("choose with --timeline");
         assertThat(plan(new Restoration(latest.target(), Optional.empty(), Optional.of(new Timeline(2)), false)))
                 .startsWith("40 on 2");
     }

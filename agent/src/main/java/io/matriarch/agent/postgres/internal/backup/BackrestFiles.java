@@ -153,7 +153,7 @@ public record BackrestFiles(Home home) {
     /**
      * PostgreSQL's restore_command. It fetches no history file: the archive may know timelines that the leader has not come by, and
      * recovery would follow the newest. Every failure exits with 1, so that a standby tries again. The other site's stanza is asked only if
-     * the first lacks the file (1) or does not exist (103).
+     * the first lacks the file (1) or cannot be opened (103), as before its site has been primary.
      */
     public String restoreCommand(ServerSettings settings) {
         var get = stanzas(settings).stream()

@@ -11,6 +11,7 @@ import io.matriarch.agent.postgres.internal.directory.DataLayout;
 import io.matriarch.agent.postgres.internal.directory.DataReplacement;
 import io.matriarch.agent.postgres.internal.directory.RestoredData;
 import io.matriarch.agent.postgres.internal.directory.WalVolume;
+import io.matriarch.agent.postgres.internal.server.OwnerId;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
@@ -37,9 +38,6 @@ import org.slf4j.LoggerFactory;
 public final class BackrestRestore {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackrestRestore.class);
-
-    /** Names the data with which a {@code pg_pitr} cluster begins. They are a copy of another cluster's. */
-    public static final OperationId FIRST = new OperationId("first");
 
     private final Home home;
     private final ServerFiles files;
@@ -115,7 +113,7 @@ public final class BackrestRestore {
             recovery.recover(
                     isSameSystem ? new HistoryFiles(home.data(), files).highest() : new Timeline(1),
                     Files.exists(home.data().resolve("PG_VERSION")),
-                    operation.equals(FIRST),
+                    isOfSource(settings, target),
                     settings.postgresPassword(),
                     _ -> {});
             new WalVolume(home.data(), files)
@@ -131,6 +129,15 @@ public final class BackrestRestore {
             replacement.delete(target);
             throw e;
         }
+    }
+
+    /** Whether a {@code pg_pitr} cluster has not taken that backup itself. Under the same name it can restore its source's at any time. */
+    private boolean isOfSource(ServerSettings settings, Path restored) throws IOException {
+        var taker = OwnerId.read(
+                restored.resolve(OwnerId.nameInData(settings.instance().cluster())));
+        return settings.cluster().inside().origin().isPresent()
+                && !taker.orElse(OwnerId.ORIGINAL)
+                        .equals(new OwnerId(home, files).read().orElse(OwnerId.ORIGINAL));
     }
 
     private void copy(BackupRecovery recovery, Consumer<Progress> progress) throws IOException {

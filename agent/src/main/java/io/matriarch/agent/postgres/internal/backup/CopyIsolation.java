@@ -1,8 +1,10 @@
 package io.matriarch.agent.postgres.internal.backup;
 
+import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
@@ -15,9 +17,11 @@ record CopyIsolation(Path data) {
     /** What an operator needs to resume the subscriptions after a true recovery. */
     private static final String SUBSCRIPTIONS = "matriarch.subscriptions.csv";
 
-    /** Set by ALTER SYSTEM on the source, these would override the copy's configuration. */
-    static final Pattern NOT_INHERITED = Pattern.compile(
-            "(?i)\\s*(archive_command|archive_library|archive_mode|max_worker_processes)[\\s='].*", Pattern.DOTALL);
+    /** What ALTER SYSTEM or an adoption has left of the source's archiving. */
+    private static final Pattern NOT_INHERITED = Pattern.compile(
+            "(?is)\\s*(archive_(command|cleanup_command|library|mode)|recovery_end_command|restore_command)[\\s='].*");
+
+    private static final Pattern WORKERS = Pattern.compile("(?is)\\s*max_worker_processes[\\s='].*");
 
     /** One on each line. With its slot's name, even DROP SUBSCRIPTION in the copy would drop the slot that the source reads. */
     String statements() {
@@ -30,5 +34,12 @@ record CopyIsolation(Path data) {
     /** After the statements have run. */
     void finish() throws IOException {
         ServerFiles.sync(data.resolve(SUBSCRIPTIONS));
+        var altered = data.resolve("postgresql.auto.conf");
+        BackupRecovery.removeLines(altered, NOT_INHERITED);
+        BackupRecovery.removeLines(altered, WORKERS);
+        var adopted = data.resolve(InheritedConfiguration.IN_DATA_DIRECTORY).resolve(InheritedConfiguration.SETTINGS);
+        if (Files.exists(adopted)) {
+            BackupRecovery.removeLines(adopted, NOT_INHERITED);
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.internal.wal.DataInspection;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.recovery.internal.RestorePlanner;
@@ -53,7 +54,13 @@ public record RestoreSources(Repositories repositories, DataInspection inspectio
                 .stream()
                 .toList());
         var catalogs = new LinkedHashMap<InstanceId, Catalog>();
-        catalogs.put(self, repositories.read(among, Optional.of(restoration), TIMEOUT));
+        var catalog = repositories.read(among, Optional.of(restoration), TIMEOUT);
+        if (data.isEmpty()
+                && restoration.target() instanceof RecoveryTarget.EndOfWal
+                && restoration.backup().isEmpty()) {
+            requireReadable(catalog);
+        }
+        catalogs.put(self, catalog);
         var planner = new RestorePlanner(
                 catalogs, log, archive -> system.map(archive.system()::equals).orElse(true));
         return switch (planner.plan(restoration)) {
@@ -65,6 +72,18 @@ public record RestoreSources(Repositories repositories, DataInspection inspectio
                                 .map(one -> new Source(one, plan)))
                         .toList();
         };
+    }
+
+    /** For a new cluster, which has no plan that could warn of it. */
+    private static void requireReadable(Catalog catalog) throws IOException {
+        for (var repository : catalog.repositories()) {
+            if (repository.name().startsWith("repo") && repository.problem().isPresent()) {
+                throw new IOException(
+                        "cannot read %s, which may have later WAL: %s; to do without it, name a backup in pg_pitr.set"
+                                .formatted(
+                                        repository.name(), repository.problem().get()));
+            }
+        }
     }
 
     /** A restore from one source. It has to remove what an earlier one has left. */

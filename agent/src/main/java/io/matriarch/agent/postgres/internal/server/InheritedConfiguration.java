@@ -27,7 +27,7 @@ public record InheritedConfiguration(SortedMap<String, String> parameters, Strin
     public static final String IDENT = "pg_ident.conf";
 
     private static final String ALTERED = "altered.conf";
-    private static final String IN_DATA_DIRECTORY = "matriarch.adopted";
+    public static final String IN_DATA_DIRECTORY = "matriarch.adopted";
 
     private static final List<String> MANAGED = List.of(
             "config_file",
