@@ -9,25 +9,34 @@ import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterAdopted;
+import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.PromotionStarted;
+import io.matriarch.protocol.event.SiteRoleChanged;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which WAL each decision gives up. */
 final class GivenUpWalTest {
@@ -115,14 +124,15 @@ final class GivenUpWalTest {
         assertThat(ranges(promoted(state, 5))).isEqualTo("1-4@0/0");
     }
 
-    @Test
-    void aPromotionSparesTheTimelineThatWasOnceAdoptedWithoutSomeMembers() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPromotionGivesUpNothingAfterAForcedAdoption(boolean isInThisJournal) {
         var upstream = new UpstreamSpec(new NodeAddress("10.20.0.1"), 5432);
         var found = aStandbyClusterOf(upstream).state();
         Function<Boolean, ClusterAdopted> adoption = forced -> new ClusterAdopted(
                 instance(1),
-                new Epoch(1),
-                new Epoch(1),
+                new Epoch(101),
+                new Epoch(101),
                 found.system().orElseThrow(),
                 new Timeline(3),
                 Optional.empty(),
@@ -136,12 +146,29 @@ final class GivenUpWalTest {
                 List.of(new Evidence.OrderedByOperator(forced, AT)),
                 AT);
 
-        var state = found.evolve(adoption.apply(true))
+        var state = found.evolve(adoption.apply(isInThisJournal))
                 .evolve(adoption.apply(false))
                 .evolve(new PromotionStarted(
-                        new OperationId("promotion"), SECOND, instance(1), upstream, "declared", AT));
+                        new OperationId("promotion"), new Epoch(102), instance(1), upstream, "declared", AT));
 
-        assertThat(ranges(promoted(state, 5))).isEqualTo("4-4@0/0");
+        assertThat(ranges(promoted(state, 5))).isEmpty();
+    }
+
+    @Test
+    void aSiteThatIsPromotedAgainGivesUpNoTimelineThatItHadSkipped() {
+        var settings = Scene.declaration()
+                .settings()
+                .withNamed(new TreeMap<>(Map.of("pg_site_peer", "pg-east", "pg_site_hosts", "10.20.0.1")));
+        var state = aCluster()
+                .state()
+                .evolve(new ClusterReconfigured(settings, AT))
+                .evolve(new SiteRoleChanged(
+                        SiteRecord.of(1, SiteRole.WRITABLE), Optional.of(new Timeline(101)), "skipped", AT))
+                .evolve(new SiteRoleChanged(SiteRecord.of(2, SiteRole.STANDBY), Optional.empty(), "demoted", AT))
+                .evolve(new SiteRoleChanged(
+                        SiteRecord.of(3, SiteRole.WRITABLE), Optional.of(new Timeline(102)), "promoted", AT));
+
+        assertThat(ranges(state)).isEqualTo("102-" + GivenUp.OPEN + "@0/0");
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.SiteSwitchAdvanced;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.evidence.Evidence;
-import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.discard.ForcedAdoption;
 import io.matriarch.protocol.internal.discard.FoundHistory;
 import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.site.SiteRecord;
@@ -52,8 +52,7 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
         }
         var leader = before.leader().get();
         if (before.isStandby()) {
-            var timeline = leader.timeline().value();
-            return spares(timeline) ? known : known.withTimelines(timeline, GivenUp.OPEN);
+            return known;
         }
         if (event instanceof FailoverStarted started) {
             return byFailover(known, leader, started);
@@ -78,24 +77,24 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
                     .withTimelines(timeline, GivenUp.OPEN);
         }
         if (before.isStandby() && before.leader().isPresent() && !(event instanceof ClusterAdopted)) {
-            return known;
+            var followsEarlierTimeline =
+                    timeline < before.leader().get().timeline().value();
+            return followsEarlierTimeline && awaitsPromotion(known)
+                    ? known.withTimelines(timeline, GivenUp.OPEN)
+                    : known;
         }
         // Outside a pair of sites, what it gave up in an earlier life may be the very timeline that its upstream
         // writes.
         var own = SiteRecord.of(next.settings()).generation() == 0
                 ? GivenUp.nothing(known.system())
                 : known.withoutOpenRanges();
-        // A member that the adoption left out may have written the end of this timeline as the cluster's primary.
-        var leavesMembersOut = event instanceof ClusterAdopted adopted && isForced(adopted.evidence());
-        return own.withTimelines(leavesMembersOut || spares(timeline) ? timeline + 1 : timeline, GivenUp.OPEN);
-    }
-
-    /** Whether a forced adoption has begun the open range after that timeline. */
-    private boolean spares(int timeline) {
-        return before.givenUp()
-                .filter(known -> next.system().equals(Optional.of(known.system())))
-                .filter(known -> known.ranges().contains(new GivenUp.Range(timeline + 1, GivenUp.OPEN, Lsn.ZERO)))
-                .isPresent();
+        if (event instanceof ClusterAdopted adopted) {
+            // A member that was left out may have written any timeline number that the upstream uses.
+            return ForcedAdoption.mayPrecede(adopted.epoch()) ? own : own.withTimelines(timeline, GivenUp.OPEN);
+        }
+        // The numbers that this site has skipped may be those of such a member. The other site takes later ones.
+        return own.withTimelines(
+                before.spentTimeline().map(spent -> spent.value() + 1).orElse(timeline), GivenUp.OPEN);
     }
 
     /** A failover gives up what follows the candidate's position. Where that is not on the primary's timeline, it gives up all that the candidate lacks. */

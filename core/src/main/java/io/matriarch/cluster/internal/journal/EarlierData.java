@@ -10,6 +10,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.discard.ForcedAdoption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +19,6 @@ import java.util.stream.Stream;
 
 /** Finds the member with the latest history where the journal does not know it: after a {@code remove}, or in an empty or outdated journal. */
 public record EarlierData(FoundCluster found) {
-
-    /** A member that is left out may have led in epochs, and on timelines, of which no reachable one knows. */
-    private static final int UNSEEN_EPOCHS = 100;
 
     private static final Comparator<AgentReport> LATEST_LAST = Comparator.comparing(
                     (AgentReport report) -> report.postgres().timeline().orElseThrow())
@@ -102,7 +100,7 @@ public record EarlierData(FoundCluster found) {
         return consent.candidate()
                 .or(this::withoutCandidate)
                 .filter(this::mayLead)
-                .map(id -> inNewEpoch(id, UNSEEN_EPOCHS));
+                .map(id -> inNewEpoch(id, ForcedAdoption.SKIPPED_EPOCHS));
     }
 
     /** A primary that has stopped during its replacement may have lost WAL. It is compared with the others, once it has said where its WAL ends. */

@@ -24,6 +24,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.discard.ForcedAdoption;
 import io.matriarch.protocol.internal.discard.FoundHistory;
 import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.discard.LastLeader;
@@ -195,7 +196,9 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
                 highestEpoch,
                 system,
                 timeline,
-                upstream.isPresent() ? Optional.empty() : spentTimeline(leader, highestEpoch.value(), system, timeline),
+                upstream.isPresent() && !ForcedAdoption.mayPrecede(epoch)
+                        ? Optional.empty()
+                        : spentTimeline(leader, highestEpoch.value(), system, timeline),
                 state.settings().rpoBytes() == 0 && upstream.isEmpty()
                         ? nextStandbys(leader, system, timeline)
                         : StandbySet.NONE,
