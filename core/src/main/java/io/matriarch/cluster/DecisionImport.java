@@ -15,7 +15,9 @@ import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.SiteSwitchEnded;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
+import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.internal.SettledDecisions;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -82,7 +84,32 @@ final class DecisionImport {
                 .ifPresent(this::endOwnTask);
         var first = ofOneAgent.getFirst();
         add(new AgentDecisionsImported(first.decider(), through, decided.size(), now, first.at()));
+        var repeated = decided.stream()
+                .filter(event -> SettledDecisions.include(state, event))
+                .toList();
         decided.forEach(this::add);
+        endRepeatedChange(repeated);
+    }
+
+    /** The agents may never end a change whose start they have only repeated, and readers of the journal wait for an end after each start. */
+    private void endRepeatedChange(List<ClusterEvent> repeated) {
+        SettledDecisions.openChange(theirs)
+                .filter(change -> !SettledDecisions.isOpen(state, change.operation())
+                        && repeated.stream().anyMatch(event -> starts(event, change)))
+                .flatMap(change -> change instanceof LeadershipChange.Failover failover
+                                && SettledDecisions.openChange(state).isEmpty()
+                        ? state.leader()
+                                .<ClusterEvent>map(
+                                        leader -> FirstWrite.completed(failover, leader.timeline(), leader.since()))
+                        : abandonment(change, "the journal has already recorded this change of primary"))
+                .ifPresent(this::add);
+    }
+
+    private static boolean starts(ClusterEvent event, LeadershipChange change) {
+        return (event instanceof FailoverStarted failover
+                        && failover.operation().equals(change.operation()))
+                || (event instanceof SwitchoverStarted switchover
+                        && switchover.operation().equals(change.operation()));
     }
 
     private void abandonOwnChange(LoggedDecision entry) {
@@ -92,16 +119,20 @@ final class DecisionImport {
                         new SiteSwitchEnded(own.operation(), false, "the site switch was aborted: " + reason, now)));
         state.change()
                 .filter(own -> !isSameChange(own, entry.during()))
-                .<ClusterEvent>flatMap(own -> switch (own) {
-                    case LeadershipChange.Revocation r ->
-                        Optional.of(new RevocationAbandoned(r.operation(), r.epoch(), reason, now));
-                    case LeadershipChange.Failover f ->
-                        Optional.of(new FailoverAbandoned(f.operation(), f.epoch(), f.to(), reason, now));
-                    case LeadershipChange.Switchover s ->
-                        Optional.of(new SwitchoverAbandoned(s.operation(), s.epoch(), reason, now));
-                    case LeadershipChange.Bootstrap _ -> Optional.empty();
-                })
+                .flatMap(own -> abandonment(own, reason))
                 .ifPresent(this::add);
+    }
+
+    private Optional<ClusterEvent> abandonment(LeadershipChange change, String reason) {
+        return switch (change) {
+            case LeadershipChange.Revocation r ->
+                Optional.of(new RevocationAbandoned(r.operation(), r.epoch(), reason, now));
+            case LeadershipChange.Failover f ->
+                Optional.of(new FailoverAbandoned(f.operation(), f.epoch(), f.to(), reason, now));
+            case LeadershipChange.Switchover s ->
+                Optional.of(new SwitchoverAbandoned(s.operation(), s.epoch(), reason, now));
+            case LeadershipChange.Bootstrap _ -> Optional.empty();
+        };
     }
 
     /** The journal may have begun to remove or rebuild the instance that the agents promoted, which now has the only current data. */

@@ -68,7 +68,7 @@ final class FirstWrite {
                 .isPresent();
     }
 
-    private static FailoverCompleted completed(LeadershipChange.Failover failover, Timeline timeline, Instant now) {
+    static FailoverCompleted completed(LeadershipChange.Failover failover, Timeline timeline, Instant now) {
         return new FailoverCompleted(
                 failover.operation(),
                 failover.epoch(),

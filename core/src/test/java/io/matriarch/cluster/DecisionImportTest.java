@@ -5,23 +5,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.LoggedDecision;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.LogPosition;
+import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.LeaderPromoted;
+import io.matriarch.protocol.event.LeaderRecovered;
+import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The agents have failed over from pg-test-1 to pg-test-2, from the state after {@link #BASE} events. */
@@ -110,6 +121,124 @@ final class DecisionImportTest {
         assertThat(journal.state().leader()).isEqualTo(before.leader());
         assertThat(journal.state().spentTimeline()).isEqualTo(before.spentTimeline());
         assertThat(journal.state().givenUp()).isEqualTo(before.givenUp());
+    }
+
+    /** The journal has recorded some of the agents' failovers itself, and their log arrives in arbitrary pages. */
+    @Test
+    void importingWhatTheJournalAlreadyHasChangesNothing() {
+        for (var seed = 0; seed < 300; seed++) {
+            var random = new SplittableRandom(seed);
+            var base = Scene.aQuorumCluster().state();
+            var log = new ArrayList<ClusterEvent>();
+            var ends = new ArrayList<>(List.of(0));
+            for (var left = random.nextInt(1, 4); left > 0; left--) {
+                log.addAll(randomFailover(after(base, log), random));
+                ends.add(log.size());
+            }
+            var expected = after(base, log);
+            var own = after(base, log.subList(0, ends.get(random.nextInt(ends.size()))));
+
+            var once = importedInPages(own, base, log, random);
+            assertSameButForTheLogPosition(once, expected, seed);
+
+            var ahead = once.evolve(
+                    new StandbySetChosen(once.epoch(), once.quorumOf(standbys(once)), "both stream", agents.now()));
+            var again = importedInPages(ahead, base, log.subList(0, random.nextInt(log.size()) + 1), random);
+            assertSameButForTheLogPosition(again, ahead, seed);
+        }
+    }
+
+    @Test
+    void endsTheRepeatedStartOfACompletedFailover() {
+        var base = Scene.aQuorumCluster().state();
+        var log = randomFailover(base, new SplittableRandom(1));
+        var started = log.stream().filter(FailoverStarted.class::isInstance).toList();
+
+        var events = DecisionImport.events(
+                after(base, log), BASE, List.of(entry(2, started)), after(base, started), journal.now());
+
+        assertThat(events).hasSize(3).last().isInstanceOf(FailoverCompleted.class);
+    }
+
+    private List<ClusterEvent> randomFailover(ClusterState state, SplittableRandom random) {
+        var at = agents.now();
+        var old = state.leader().orElseThrow();
+        var epoch = state.epoch().next();
+        var id = new OperationId("failover-" + epoch);
+        var timeline = new Timeline(old.timeline().value() + 1);
+        var others = new ArrayList<>(standbys(state));
+        var to = others.remove(random.nextInt(others.size()));
+        var events = new ArrayList<ClusterEvent>();
+        Stream.<ClusterEvent>of(
+                        new StandbySetChosen(old.epoch(), state.quorumOf(List.of(to)), "one streams", at),
+                        new LeaderRecovered(old.epoch(), old.instance(), "recovered", Optional.of(old.timeline()), at),
+                        new LeaderSuspected(old.epoch(), old.instance(), at, List.of(), at),
+                        new RevocationStarted(
+                                id,
+                                epoch,
+                                old.instance(),
+                                StandbyRecord.settled(old.epoch(), state.standbys()),
+                                1,
+                                "lost",
+                                at,
+                                at,
+                                List.of(),
+                                at))
+                .filter(_ -> random.nextBoolean())
+                .forEach(events::add);
+        events.add(new FailoverStarted(
+                id,
+                epoch,
+                Optional.of(old.instance()),
+                to,
+                "lost",
+                at,
+                at,
+                List.of(),
+                List.of(),
+                Optional.of(state.quorumOf(others)),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                at));
+        if (random.nextBoolean()) {
+            events.add(new LeaderPromoted(id, epoch, to, timeline, at));
+        }
+        events.add(new FailoverCompleted(id, epoch, to, timeline, List.of(), at));
+        return events;
+    }
+
+    private ClusterState importedInPages(
+            ClusterState own, ClusterState base, List<ClusterEvent> log, SplittableRandom random) {
+        var state = own;
+        var page = new ArrayList<LoggedDecision>();
+        for (var i = 0; i < log.size(); i++) {
+            var during = after(base, log.subList(0, i)).change();
+            page.add(new LoggedDecision(instance(random.nextInt(1, 4)), agents.now(), during, List.of(log.get(i))));
+            if (i == log.size() - 1 || random.nextBoolean()) {
+                state = after(state, DecisionImport.events(state, BASE, page, after(base, log), journal.now()));
+                page.clear();
+            }
+        }
+        return state;
+    }
+
+    private void assertSameButForTheLogPosition(ClusterState actual, ClusterState expected, int seed) {
+        var mark = new AgentDecisionsImported(instance(1), new LogPosition(BASE, 1), 0, agents.now(), agents.now());
+        assertThat(actual.evolve(mark)).as("seed %d", seed).isEqualTo(expected.evolve(mark));
+    }
+
+    private static List<InstanceId> standbys(ClusterState state) {
+        return state.instances().keySet().stream()
+                .filter(id -> !state.isLedBy(id))
+                .toList();
+    }
+
+    private static ClusterState after(ClusterState state, List<ClusterEvent> events) {
+        return events.stream().reduce(state, ClusterState::evolve, (_, last) -> last);
     }
 
     @Test

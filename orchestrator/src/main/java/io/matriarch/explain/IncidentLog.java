@@ -17,6 +17,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.SettledDecisions;
 import io.matriarch.recovery.internal.TimelineLog;
 import io.matriarch.text.Amounts;
 import java.time.Instant;
@@ -74,6 +75,10 @@ public final class IncidentLog {
         if (event instanceof AgentDecisionsImported imported) {
             importedFrom = Optional.of(imported.decider());
             toImport = imported.events();
+        }
+        if (SettledDecisions.include(state, event)
+                && open().filter(incident -> !incident.kind().isWait()).isEmpty()) {
+            return;
         }
         var before = state;
         state = state.evolve(event);

@@ -9,6 +9,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.SettledDecisions;
 import io.matriarch.protocol.internal.catalog.CatalogState;
 import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.drain.Termination;
@@ -407,6 +408,9 @@ public record ClusterState(
 
     /** The state after {@code event}: the one fold of the system. */
     public ClusterState evolve(ClusterEvent event) {
+        if (SettledDecisions.include(this, event)) {
+            return this;
+        }
         var next = MajorUpgradeEvolution.after(event, TimelineNumbers.after(this, event, Evolution.of(this, event)));
         return new GivenUpEvolution(this, event, next).evolve();
     }

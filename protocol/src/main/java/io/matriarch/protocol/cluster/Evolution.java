@@ -197,7 +197,7 @@ final class Evolution {
                                 e.suspectedAt(),
                                 e.at()));
             case RevocationAbandoned e -> onRevocationAbandoned(state, e);
-            case FailoverStarted e when isUnfinished(state, e.operation()) -> onStartedAgain(state, e);
+            case FailoverStarted e when isUnfinished(state, e.operation()) -> onFailoverStarted(finish(state), e);
             case FailoverStarted e -> onFailoverStarted(state, e);
             case LeaderPromoted e when isUnfinished(state, e.operation()) -> onPromotedAgain(state, e);
             case LeaderPromoted e ->
@@ -417,13 +417,6 @@ final class Evolution {
                 .flatMap(Leadership::unfinished)
                 .filter(isOperation(failover))
                 .isPresent();
-    }
-
-    /** An agent's start of a failover can be imported after the orchestrator has recorded its promotion. The agent's choices hold. */
-    private static ClusterState onStartedAgain(ClusterState state, FailoverStarted e) {
-        return state.isLedBy(e.to()) && state.epoch().equals(e.epoch())
-                ? state.but().standbys(e.standbys().orElse(StandbySet.NONE)).build()
-                : onFailoverStarted(finish(state), e);
     }
 
     /** An orchestrator and the agent that took over may both have recorded a promotion, and only one may have heard its timeline. */

@@ -120,6 +120,10 @@ class ClusterStateTest {
                 .flatMap(Leadership::unfinished)
                 .filter(failover -> failover.operation().equals(last.operation()))
                 .isEmpty());
+        // An imported event can repeat a failover that the journal has completed.
+        Assume.that(before.leader()
+                .filter(leader -> !leader.epoch().isBefore(last.epoch()))
+                .isEmpty());
         var state = before.evolve(last);
 
         assertThat(state.isLedBy(last.leader())).isTrue();

@@ -555,7 +555,8 @@ public final class Story {
 
     public Story suspects(InstanceId leader) {
         var unwell = new Evidence.PostgresUnhealthy(leader, "PostgreSQL is starting", now());
-        return persists(new LeaderSuspected(new Epoch(1), leader, now(), List.of(unwell), now()));
+        return persists(
+                new LeaderSuspected(state().leader().orElseThrow().epoch(), leader, now(), List.of(unwell), now()));
     }
 
     public Story defers(InstanceId leader) {
