@@ -385,7 +385,10 @@ final class LeaseKeeping {
         }
     }
 
-    /** Under the authority that is left nobody else can have led, so a primary goes on while it writes its key anew. */
+    /**
+     * Under the authority that is left nobody else can have led, so a primary goes on while it writes its key anew. A failover in quorum mode does
+     * not wait for that authority to end, so the key is written only while standbys acknowledge; the next renewal looks again.
+     */
     private static void forgotten(Turn turn, String why) {
         if (turn.pledge.assignment().orElse(null) instanceof Lead lead
                 && turn.server.mayWrite()
@@ -395,6 +398,9 @@ final class LeaseKeeping {
                         .filter(lease -> lease.epoch().equals(lead.epoch()))
                         .isPresent()
                 && !isBeingEnded(turn)) {
+            if (Singing.awaitsStandbys(turn)) {
+                return;
+            }
             var first = claim(turn, lead);
             call(
                     turn,

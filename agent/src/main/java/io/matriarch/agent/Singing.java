@@ -76,10 +76,15 @@ final class Singing {
         if (count.isPresent() && isToSing(turn, turn.canary.counted())) {
             turn.canary = turn.canary.withCounted(sent(turn, turn.canary.counted(), count, COUNTED_BEAT));
         }
-        var inDoubt = isSilentFor(turn, turn.canary.counted(), DOUBT);
+        var inDoubt = awaitsStandbys(turn);
         if ((count.isEmpty() || inDoubt) && isToSing(turn, turn.canary.plain())) {
             turn.canary = turn.canary.withPlain(sent(turn, turn.canary.plain(), Optional.empty(), PLAIN_BEAT));
         }
+    }
+
+    /** Whether a heartbeat write is overdue, as it is once a failover has detached the synchronous standbys. */
+    static boolean awaitsStandbys(Turn turn) {
+        return isSilentFor(turn, turn.canary.counted(), DOUBT);
     }
 
     private static boolean isToSing(Turn turn, Line line) {

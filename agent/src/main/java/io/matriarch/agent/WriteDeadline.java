@@ -200,7 +200,7 @@ record WriteDeadline(
         return turn.server.deadline().isFrozen()
                 || (turn.pledge.waiver().isPresent()
                         && !isOnlyMember(turn)
-                        && !turn.hasAuthorityFor(turn.pledge.accepted()));
+                        && (!turn.hasAuthorityFor(turn.pledge.accepted()) || Singing.awaitsStandbys(turn)));
     }
 
     // The waiver
