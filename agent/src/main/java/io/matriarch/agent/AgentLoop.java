@@ -296,7 +296,7 @@ final class AgentLoop {
             case Action.Tell(var report) -> {
                 outlets.control().tell(withClients(new FromAgent.Reported(report)));
                 outlets.reported()
-                        .accept(new OwnView(state.config(), state.pledge().assignment(), report));
+                        .accept(new OwnView(state.config(), state.pledge().assignment(), report, state.isReplaced()));
             }
             case Action.Publish(var report, var leader) -> outlets.publisher().publish(report, leader, state.config());
             case Action.Exit() -> {

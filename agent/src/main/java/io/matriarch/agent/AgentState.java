@@ -197,6 +197,11 @@ public record AgentState(
         }
     }
 
+    /** Whether another member has shown this stopped primary a successor of which its assignment knows nothing. */
+    public boolean isReplaced() {
+        return server.storage().wal().unknownSuccessor(pledge).isPresent();
+    }
+
     /** The last report that was told. */
     public Optional<AgentReport> lastReport() {
         return watch.told();

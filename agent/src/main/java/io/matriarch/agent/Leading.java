@@ -36,6 +36,11 @@ final class Leading {
         } else if (WalIntegrity.olderCopy(turn).isPresent()) {
             AgentDecider.describe(turn);
             turn.blockedBy("not started as primary");
+        } else if (WalIntegrity.isReplaced(turn)) {
+            AgentDecider.describe(turn);
+            turn.blockedBy(
+                    "not started as primary: another member is on timeline %s, which has replaced this one; waiting for an orchestrator"
+                            .formatted(turn.server.storage().wal().successor().orElseThrow()));
         } else if (!turn.server.isUp()) {
             fromDown(turn, goal);
         } else if (turn.server.seen().isWritable()) {

@@ -185,7 +185,8 @@ final class LeaseKeeping {
 
     /** Never before the server is stopped or was never more than a standby: until then the key says that it may write. */
     private static boolean isToBeReleased(Turn turn) {
-        return !turn.server.mayWrite() && (!turn.isToLead() || Resignation.isDue(turn));
+        return !turn.server.mayWrite()
+                && (!turn.isToLead() || Resignation.isDue(turn) || WalIntegrity.isReplaced(turn));
     }
 
     /**

@@ -8,6 +8,7 @@ import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.WalDamage;
 import java.time.Duration;
 import java.util.List;
@@ -22,11 +23,18 @@ import java.util.stream.Stream;
  * @param checkedNanos when a check last ended, since then
  * @param endLost whether the last poll found a standby that cannot tell how much it has received
  * @param restarts because of the damage
+ * @param successor the timeline that has replaced this stopped primary's; it stays when the member that showed it no longer answers
  */
 record WalIntegrity(
-        Optional<WalDamage> damage, boolean verifying, Optional<Long> checkedNanos, boolean endLost, int restarts) {
+        Optional<WalDamage> damage,
+        boolean verifying,
+        Optional<Long> checkedNanos,
+        boolean endLost,
+        int restarts,
+        Optional<Timeline> successor) {
 
-    static final WalIntegrity UNCHECKED = new WalIntegrity(Optional.empty(), false, Optional.empty(), false, 0);
+    static final WalIntegrity UNCHECKED =
+            new WalIntegrity(Optional.empty(), false, Optional.empty(), false, 0, Optional.empty());
 
     /** PostgreSQL itself tries again several times in this time. */
     private static final Duration STALLED = Duration.ofSeconds(2);
@@ -38,7 +46,7 @@ record WalIntegrity(
     private static final int CRASHES = 3;
 
     WalIntegrity outdated() {
-        return new WalIntegrity(damage, false, Optional.empty(), false, restarts);
+        return new WalIntegrity(damage, false, Optional.empty(), false, restarts, Optional.empty());
     }
 
     /** After a poll of the running server. */
@@ -47,7 +55,7 @@ record WalIntegrity(
             return UNCHECKED;
         }
         var lost = report.position().isEmpty() && report.replayed().isPresent();
-        return lost == endLost ? this : new WalIntegrity(damage, verifying, checkedNanos, lost, restarts);
+        return lost == endLost ? this : new WalIntegrity(damage, verifying, checkedNanos, lost, restarts, successor);
     }
 
     private boolean hasPassedDamage(PostgresReport report) {
@@ -62,9 +70,26 @@ record WalIntegrity(
         return report.upstream().filter(PostgresReport.Upstream::streaming).isPresent();
     }
 
+    /**
+     * The timeline of a successor that the order to lead does not account for. An etcd that was restored from a snapshot would still grant the
+     * leader key for that order. A decision that knows the successor has reserved a later timeline.
+     */
+    Optional<Timeline> unknownSuccessor(Pledge pledge) {
+        return successor.filter(timeline -> pledge.assignment().orElse(null) instanceof Assignment.Lead goal
+                && goal.upstream().isEmpty()
+                && goal.restored().isEmpty()
+                && goal.timeline()
+                        .filter(reserved -> reserved.compareTo(timeline) > 0)
+                        .isEmpty());
+    }
+
+    static boolean isReplaced(Turn turn) {
+        return turn.server.storage().wal().unknownSuccessor(turn.pledge).isPresent();
+    }
+
     /** The upstream has changed, and may be able to supply the WAL. */
     WalIntegrity recheck() {
-        return new WalIntegrity(damage, verifying, Optional.empty(), endLost, restarts);
+        return new WalIntegrity(damage, verifying, Optional.empty(), endLost, restarts, successor);
     }
 
     /** Whether the running standby is stuck at WAL that no member could supply. A restart makes it fetch that from its upstream or the archive. */
@@ -79,7 +104,7 @@ record WalIntegrity(
     static void restarted(Turn turn) {
         var wal = turn.server.storage().wal();
         if (wal.needsRestart()) {
-            set(turn, new WalIntegrity(wal.damage, false, Optional.empty(), false, wal.restarts + 1));
+            set(turn, new WalIntegrity(wal.damage, false, Optional.empty(), false, wal.restarts + 1, wal.successor));
         }
     }
 
@@ -135,7 +160,7 @@ record WalIntegrity(
             return true;
         }
         if (turn.duty.side().isEmpty() && (wal.damage.isEmpty() || isCheckDue(turn, VERIFY_AGAIN))) {
-            set(turn, new WalIntegrity(wal.damage, true, wal.checkedNanos, false, 0));
+            set(turn, new WalIntegrity(wal.damage, true, wal.checkedNanos, false, 0, wal.successor));
             turn.serve(new ServerWork.VerifyWal(others(turn)));
         }
         wal.damage.ifPresent(_ -> turn.blockedBy("not started as primary"));
@@ -174,7 +199,9 @@ record WalIntegrity(
                             .filter(known -> known.readable().equals(found.readable()))
                             .or(() -> Optional.of(found))
                     : Optional.<WalDamage>empty();
-            set(turn, new WalIntegrity(damage, false, Optional.of(turn.now), wal.endLost, wal.restarts));
+            var successor =
+                    check instanceof WalStorage.Check.Replaced(var timeline) ? Optional.of(timeline) : wal.successor;
+            set(turn, new WalIntegrity(damage, false, Optional.of(turn.now), wal.endLost, wal.restarts, successor));
         }
     }
 

@@ -103,6 +103,33 @@ class StorageGuardsTest {
     }
 
     @Test
+    void startsAReplacedPrimaryOnlyUnderADecisionThatKnowsItsSuccessor() {
+        var world = new AgentWorld().stopped(directory(false, false));
+        world.wal = new WalStorage.Check.Replaced(new Timeline(3));
+        world.told(lead(1)).runs(Duration.ofSeconds(5));
+        world.wal = new WalStorage.Check.Intact();
+
+        assertThat(world.told(leadReserving(2, 3)).runs(Duration.ofMinutes(1)).works())
+                .isEmpty();
+        assertThat(world.holder).isEmpty();
+        assertThat(world.report().obstacle().orElseThrow()).contains("timeline 3");
+        assertThat(world.told(leadReserving(3, 4)).settles().isWritable()).isTrue();
+    }
+
+    private static Assignment.Lead leadReserving(int epoch, int timeline) {
+        var plain = lead(epoch);
+        return new Assignment.Lead(
+                plain.epoch(),
+                false,
+                plain.system(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(new Timeline(timeline)));
+    }
+
+    @Test
     void asksTheMembersAgainAfterWaitingForTheLeaderKey() {
         var world = new AgentWorld().stopped(directory(false, false));
         world.etcdAnswers = false;

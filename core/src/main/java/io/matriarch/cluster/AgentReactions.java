@@ -40,9 +40,16 @@ public final class AgentReactions {
 
     /** The next step, by the policy of the orchestrator. */
     public static Reaction react(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        return mayDecideOn(state) && !awaitsDemotedPrimary(state, seen, now)
+        return mayDecideOn(state) && !isOutdated(state, seen) && !awaitsDemotedPrimary(state, seen, now)
                 ? ClusterReactions.failoverAndRejoin(state, seen, now, ids)
                 : Reaction.none();
+    }
+
+    /** Every epoch is in etcd before a member hears of it, unless etcd was restored from a snapshot. */
+    private static boolean isOutdated(ClusterState state, Observations seen) {
+        return seen.nodes().values().stream()
+                .flatMap(node -> node.report().stream())
+                .anyMatch(report -> state.epoch().isBefore(report.accepted()));
     }
 
     /** A new decider sees that the primary has released the leader key before that primary has had time to report. */

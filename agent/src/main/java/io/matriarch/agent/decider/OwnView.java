@@ -18,8 +18,14 @@ import java.util.TreeSet;
  * What the agent knows of itself when it reports.
  *
  * @param assignment the last one that it accepted
+ * @param replaced whether another member has shown it a successor of which its assignment knows nothing
  */
-public record OwnView(AgentConfig config, Optional<Assignment> assignment, AgentReport report) {
+public record OwnView(AgentConfig config, Optional<Assignment> assignment, AgentReport report, boolean replaced) {
+
+    /** The view of an agent that knows of no successor. */
+    public OwnView(AgentConfig config, Optional<Assignment> assignment, AgentReport report) {
+        this(config, assignment, report, false);
+    }
 
     /**
      * Whether this agent reports to, and obeys, an agent that decides on {@code stored}. An orchestrator without etcd may have told it
@@ -37,7 +43,7 @@ public record OwnView(AgentConfig config, Optional<Assignment> assignment, Agent
                 && (config.settings().rpoBytes() == 0) == (stored.settings().rpoBytes() == 0);
     }
 
-    /** Whether this agent may decide on {@code stored}: it knows of no later epoch, and of no pause that the state lacks. */
+    /** Whether this agent may decide on {@code stored}: it knows of no later epoch, and of no successor or pause that the state lacks. */
     boolean mayDecideOn(ClusterState stored, LeaderKey key) {
         var recorded =
                 Observations.none(Instant.EPOCH).keySeen(key, Instant.EPOCH).recordedEpoch();
@@ -45,6 +51,7 @@ public record OwnView(AgentConfig config, Optional<Assignment> assignment, Agent
                 && AgentReactions.mayDecideOn(stored)
                 && !stored.epoch().isBefore(report.accepted())
                 && !stored.epoch().isBefore(recorded)
+                && !(replaced && stored.isLedBy(config.instance()))
                 && (stored.paused() || !config.paused().orElse(false));
     }
 

@@ -5,6 +5,7 @@ import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.agent.postgres.internal.discard.DiscardRule;
+import io.matriarch.agent.postgres.internal.discard.GivenUpParameter;
 import io.matriarch.agent.postgres.internal.rejoin.Comparison;
 import io.matriarch.agent.postgres.internal.rejoin.MemberPoll;
 import io.matriarch.agent.postgres.internal.server.ControlFile;
@@ -22,10 +23,10 @@ import io.matriarch.protocol.internal.WalDamage;
 import io.matriarch.protocol.internal.discard.GivenUp;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -161,27 +162,27 @@ record LocalWalStorage(
 
         try {
             var survey = wal.survey();
-            var history = wal.history();
+            var ours = new Fitness.Past(survey.control().system(), wal.history(), survey.end());
+            if (survey.damage().isPresent()) {
+                return new WalStorage.Check.Damaged(
+                        new WalDamage(survey.readable(), survey.damage().orElseThrow()));
+            }
+            var successors = new ArrayList<Timeline>();
             var poll = new MemberPoll(members, comparison, waiting.deadline(BEFORE_START));
-            var damage = survey.damage()
-                    .or(() -> Stream.generate(poll::next)
-                            .takeWhile(Optional::isPresent)
-                            .flatMap(Optional::stream)
-                            .filter(answer -> answer.past().receives()
-                                    && answer.past()
-                                            .system()
-                                            .equals(survey.control().system())
-                                    && answer.past().history().equals(history)
-                                    && !survey.run().covers(answer.past().end()))
-                            .findFirst()
-                            .map(answer -> "WAL ends at %s, but %s has received it up to %s"
-                                    .formatted(
-                                            survey.run().end(),
-                                            answer.member().instance(),
-                                            answer.past().end())));
-            return damage.<WalStorage.Check>map(
-                            cause -> new WalStorage.Check.Damaged(new WalDamage(survey.readable(), cause)))
-                    .orElseGet(WalStorage.Check.Intact::new);
+            for (var answer = poll.next(); answer.isPresent(); answer = poll.next()) {
+                var theirs = answer.get().past();
+                if (theirs.receives()
+                        && theirs.system().equals(ours.system())
+                        && theirs.history().equals(ours.history())
+                        && !survey.run().covers(theirs.end())) {
+                    var cause = "WAL ends at %s, but %s has received it up to %s"
+                            .formatted(survey.run().end(), answer.get().member().instance(), theirs.end());
+                    return new WalStorage.Check.Damaged(new WalDamage(survey.readable(), cause));
+                }
+                GivenUpParameter.successorOf(ours, answer.get().published(), theirs)
+                        .ifPresent(successors::add);
+            }
+            return WalStorage.Check.undamaged(successors);
         } catch (IOException e) {
             return new WalStorage.Check.Damaged(new WalDamage(Optional.empty(), "cannot read pg_wal: " + e));
         }

@@ -165,7 +165,9 @@ final class FencingMutants {
                         anOldLeaderThatNobodyCanTell(),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
                         callYields("lease.LeadershipRule#mayTake", "protocol.id.Epoch#isBefore", FALSE),
-                        callYields("lease.LeadershipRule#mayTake", "protocol.id.Epoch#equals", FALSE)),
+                        callYields("lease.LeadershipRule#mayTake", "protocol.id.Epoch#equals", FALSE),
+                        // The other members would otherwise stop it before it asks etcd.
+                        alwaysReturn("agent.WalIntegrity#isReplaced", FALSE)),
                 mutant(
                         "key-taken-from-its-holder",
                         "the leader key is acquired although another instance holds it",

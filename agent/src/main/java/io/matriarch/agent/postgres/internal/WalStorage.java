@@ -8,6 +8,7 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.WalDamage;
 import io.matriarch.protocol.internal.discard.GivenUp;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -63,7 +64,7 @@ public interface WalStorage {
      */
     Check repair(Optional<Lsn> replayed, Optional<Lsn> target, List<Upstream> members);
 
-    /** Whether a stopped primary would recover all that it wrote, and all that the reachable {@code members} have received from it. */
+    /** Whether a stopped primary would recover all that it wrote, and all that the reachable {@code members} have received from it, and whether they know a successor. */
     Check verify(List<Upstream> members);
 
     /** What a stopped server would lose if it were rewound to or cloned from {@code upstream}. */
@@ -93,6 +94,14 @@ public interface WalStorage {
         record EndsInRecord(Lsn end) implements Check {}
 
         record Damaged(WalDamage damage) implements Check {}
+
+        /** The WAL is intact, but a member is on the timeline of a primary that has replaced this one. */
+        record Replaced(Timeline successor) implements Check {}
+
+        /** The result for a primary with intact WAL, given the timelines of its successors that members have shown. */
+        static Check undamaged(List<Timeline> successors) {
+            return successors.isEmpty() ? new Intact() : new Replaced(Collections.max(successors));
+        }
     }
 
     /** What a rewind or clone would discard. */

@@ -546,8 +546,11 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
             appeal = report.appeal();
             appeal.ifPresent(said -> host.history().note(new Happening.AppealTold(host.instance(), said)));
         }
-        decider.ifPresent(running -> running.reported(
-                new OwnView(keptConfig(), state.orElseThrow().pledge().assignment(), report)));
+        decider.ifPresent(running -> running.reported(new OwnView(
+                keptConfig(),
+                state.orElseThrow().pledge().assignment(),
+                report,
+                state.orElseThrow().isReplaced())));
         broadcast(new FromAgent.Reported(report));
     }
 

@@ -103,20 +103,26 @@ record WalChecks(AgentSide agent, Questions questions) {
 
     private void verify(Data data, List<Upstream> members, Consumer<WalStorage.Check> done) {
         var readable = Optional.of(new Lsn(data.readable())).filter(_ -> !data.faults.empty);
+        var successors = new ArrayList<Timeline>();
+        Predicate<Server> hasMore = peer -> {
+            GivenUpParameter.successorOf(Questions.past(data), peer.published, Questions.past(peer))
+                    .ifPresent(successors::add);
+            return !peer.isPrimary()
+                    && peer.data().system.equals(data.system)
+                    && peer.data().branch.history().equals(data.branch.history())
+                    && peer.data().flushed > data.written;
+        };
         damage(data)
                 .ifPresentOrElse(
                         cause -> done.accept(damaged(readable, cause)),
                         () -> anyMember(
                                 members,
                                 BEFORE_START_NANOS,
-                                peer -> !peer.isPrimary()
-                                        && peer.data().system.equals(data.system)
-                                        && peer.data().branch.history().equals(data.branch.history())
-                                        && peer.data().flushed > data.written,
+                                hasMore,
                                 found -> done.accept(
                                         found
                                                 ? damaged(readable, "a standby has received more WAL")
-                                                : new WalStorage.Check.Intact())));
+                                                : WalStorage.Check.undamaged(successors))));
     }
 
     private static Optional<String> damage(Data data) {

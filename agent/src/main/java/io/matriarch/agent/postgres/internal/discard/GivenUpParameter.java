@@ -37,4 +37,18 @@ public final class GivenUpParameter {
                         .filter(givenUp -> givenUp.system().equals(server.system()))
                 : Optional.empty();
     }
+
+    /**
+     * The timeline of {@code member}, if a decision has put it in the place of the one that {@code primary} is on. Nothing is published for the
+     * timeline of an aborted promotion, or of one by hand.
+     */
+    public static Optional<Timeline> successorOf(Fitness.Past primary, String value, Fitness.Past member) {
+        var own = primary.history().current();
+        return read(value, member)
+                .filter(givenUp -> !value.isEmpty()
+                        && givenUp.system().equals(primary.system())
+                        && givenUp.from(own).isPresent())
+                .map(_ -> member.history().current())
+                .filter(timeline -> timeline.compareTo(own) > 0);
+    }
 }

@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres.internal.rejoin;
 
 import io.matriarch.agent.postgres.Fitness;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.discard.GivenUpParameter;
 import io.matriarch.runtime.Deadline;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 /** Asks several servers for their history at once, and hands out the answers as they come: a lost host delays none of the others. */
 public final class MemberPoll {
 
-    public record Answer(Upstream member, Fitness.Past past) {}
+    /** @param published its value of {@link GivenUpParameter} */
+    public record Answer(Upstream member, Fitness.Past past, String published) {}
 
     private final BlockingQueue<Optional<Answer>> answers;
     private final Deadline deadline;
@@ -25,7 +27,14 @@ public final class MemberPoll {
         this.open = members.size();
         members.forEach(member -> Thread.startVirtualThread(() -> {
             try (var history = comparison.historyOf(member)) {
-                queue.add(history.past().toOptional().map(past -> new Answer(member, past)));
+                queue.add(history.past()
+                        .toOptional()
+                        .map(past -> new Answer(
+                                member,
+                                past,
+                                history.setting(GivenUpParameter.NAME)
+                                        .toOptional()
+                                        .orElse(GivenUpParameter.PENDING))));
             }
         }));
     }

@@ -275,6 +275,27 @@ class DamagedWalIT {
     }
 
     @Test
+    void aStoppedPrimaryLearnsOfASuccessorThatADecisionHasPromoted() {
+        try (var herd = Herd.streaming(2)) {
+            var old = herd.member(1).server();
+            var next = herd.member(2);
+            var members = List.of(next.asUpstream());
+            var fork = detachWithAllWal(herd, 2);
+            assertDone(old.kill());
+            assertDone(next.server().promote(Herd.LIMIT));
+            assertThat(old.storage().verify(members)).isEqualTo(new WalStorage.Check.Intact());
+
+            var givenUp = GivenUp.nothing(next.report().system().orElseThrow()).withTail(new Timeline(1), fork);
+            assertDone(next.server().storage().publish(new Timeline(2), givenUp));
+
+            Eventually.asserting(
+                    Herd.LIMIT,
+                    () -> assertThat(old.storage().verify(members))
+                            .isEqualTo(new WalStorage.Check.Replaced(new Timeline(2))));
+        }
+    }
+
+    @Test
     void aPrimaryWithUnreadableWalIsFoundOutAndItsStandbyHasTheBetterCopy() throws IOException {
         try (var herd = Herd.streaming(2)) {
             var primary = herd.member(1);
