@@ -3,11 +3,13 @@ package io.matriarch.simulator.invariant.internal.journal;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.LoggedDecision;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
@@ -48,6 +50,7 @@ import java.util.TreeSet;
  *   <li>nobody is told to detach or to lead in an epoch that etcd has not reserved for it, and no epoch is reserved for two candidates;
  *   <li>agents decide nothing but failover, rejoin and the switchover from a full disk, and replace no primary after a pause is stored;
  *   <li>the journal has each event of the agents once, in order, marked with who decided it, before the log is deleted;
+ *   <li>no imported event reopens the change that has promoted the present primary;
  *   <li>each leader change that the journal begins also ends there, whoever went on deciding.
  * </ul>
  */
@@ -71,6 +74,7 @@ public final class DecisionsReachTheJournal implements Checker {
     private int toImport;
     private int entries;
     private boolean paused;
+    private Optional<ClusterState> journal = Optional.empty();
 
     public DecisionsReachTheJournal(Verdicts verdicts) {
         this.verdicts = verdicts;
@@ -189,9 +193,27 @@ public final class DecisionsReachTheJournal implements Checker {
         }
     }
 
+    private void followState(long atNanos, ClusterEvent event) {
+        if (journal.isEmpty() && event instanceof ClusterRegistered registered) {
+            journal = Optional.of(ClusterState.unknown(registered.cluster()));
+        }
+        journal = journal.map(state -> state.evolve(event));
+        var leader = journal.flatMap(ClusterState::leader).orElse(null);
+        if (toImport > 0 && leader != null) {
+            journal.flatMap(ClusterState::change)
+                    .filter(change -> change.epoch().equals(leader.epoch())
+                            && change.subject().equals(leader.instance()))
+                    .ifPresent(change -> violated(
+                            atNanos,
+                            "the import reopens the promotion of %s in epoch %s"
+                                    .formatted(change.subject(), change.epoch())));
+        }
+    }
+
     private void onPersisted(long atNanos, ClusterEvent event) {
         followChanges(event);
         journaled++;
+        followState(atNanos, event);
         if (toImport > 0) {
             toImport--;
             var expected = unimported.poll();

@@ -10,15 +10,18 @@ import io.matriarch.simulator.invariant.internal.scene.Scene;
 import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
-/** Clients of a frozen server hang, so outside a pause it is thawed or killed within {@code pg_rto}. */
+/** Clients of a frozen server hang, so outside a pause it is thawed or killed within {@code pg_rto}. A later epoch kills it at once. */
 public final class FreezesEnd implements Checker {
 
     private final Scene scene;
     private final Verdicts verdicts;
     private final Duration rto;
     private final Map<InstanceId, Long> frozenSince = new TreeMap<>();
+    private final Set<InstanceId> killed = new TreeSet<>();
 
     public FreezesEnd(Scene scene, Verdicts verdicts, Duration rto) {
         this.scene = scene;
@@ -35,10 +38,21 @@ public final class FreezesEnd implements Checker {
             ended(atNanos, became.instance());
         } else if (happening instanceof Happening.ServerEnded(var instance, var _)) {
             ended(atNanos, instance);
+        } else if (happening instanceof Happening.KillOrdered(var instance, var _)) {
+            killed.add(instance);
+        } else if (happening instanceof Happening.PledgeSaved(var instance, var pledge)
+                && frozenSince.containsKey(instance)
+                && !killed.contains(instance)
+                && scene.pledgedBy(instance).isBefore(pledge.accepted())) {
+            verdicts.violated(
+                    Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
+                    atNanos,
+                    "%s stays frozen although its agent has accepted epoch %s".formatted(instance, pledge.accepted()));
         }
     }
 
     private void ended(long atNanos, InstanceId instance) {
+        killed.remove(instance);
         var since = frozenSince.remove(instance);
         if (since != null
                 && atNanos - since > rto.toNanos()

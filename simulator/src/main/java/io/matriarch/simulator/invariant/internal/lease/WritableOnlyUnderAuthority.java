@@ -1,6 +1,9 @@
 package io.matriarch.simulator.invariant.internal.lease;
 
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.BecameWritable;
 import io.matriarch.simulator.history.Happening.CanaryAcknowledged;
@@ -63,6 +66,9 @@ public final class WritableOnlyUnderAuthority implements Checker {
 
     @Override
     public void on(long atNanos, Happening happening) {
+        if (happening instanceof Happening.AgentEnded ended) {
+            onAgentEnded(atNanos, ended.instance());
+        }
         if (happening instanceof WriteAcknowledged write) {
             onAcknowledged(atNanos, write);
         } else if (happening instanceof BecameWritable became) {
@@ -110,12 +116,37 @@ public final class WritableOnlyUnderAuthority implements Checker {
                         "is writable when the leader key of " + gone.holder() + " disappears: " + gone.why());
             }
         } else if (happening instanceof KeyTaken(var holder, var epoch, var _)) {
+            onKeyTaken(atNanos, InstanceId.parse(holder), epoch);
             onOver(
                     atNanos,
                     Optional.of(InstanceId.parse(holder)),
                     "is writable when " + holder + " acquires the leader key for epoch " + epoch);
         } else if (scene.holder().isEmpty()) {
             onVouchesOver(atNanos);
+        }
+    }
+
+    private void onKeyTaken(long atNanos, InstanceId holder, Epoch epoch) {
+        if (scene.keyEpoch().isBefore(epoch)
+                && scene.isWritable(holder)
+                && vouches.waivers().isWaived(holder)) {
+            violated(
+                    atNanos,
+                    holder,
+                    scene.holder(),
+                    "acquires epoch %s before its watchdog process is armed".formatted(epoch));
+        }
+    }
+
+    /** Only a fault can keep a release from ending the waiver before it stops the agent. */
+    private void onAgentEnded(long atNanos, InstanceId instance) {
+        if (vouches.waivers().isWaived(instance)
+                && scene.journal()
+                        .flatMap(ClusterState::handover)
+                        .filter(handover -> !handover.kind().adopts())
+                        .isPresent()
+                && scene.troubles().all().stream().allMatch(trouble -> trouble.fault() instanceof Fault.Command)) {
+            violated(atNanos, instance, scene.holder(), "has run without a write deadline during its release");
         }
     }
 
