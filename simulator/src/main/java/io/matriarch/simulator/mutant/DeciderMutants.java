@@ -53,6 +53,13 @@ final class DeciderMutants {
                         Invariant.REPLAY_IS_LIVE_STATE,
                         mapResult("lease.DeciderProtocol#unchanged", HOOKS + "withoutTheLog")),
                 mutant(
+                        "decides-on-a-restored-state",
+                        "the agent of a replaced primary decides on the state in a restored etcd",
+                        Exposure.kept("replaced-quorum-primary-boots-into-a-restored-etcd"),
+                        Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
+                        alwaysReturn("cluster.AgentReactions#isOutdated", Constants.FALSE),
+                        alwaysReturn("agent.AgentState#isReplaced", Constants.FALSE)),
+                mutant(
                         "no-agent-takes-over",
                         "no agent acquires the free decider key",
                         primaryLost(new Fault.OrchestratorsDown()),
@@ -81,6 +88,12 @@ final class DeciderMutants {
                         primaryLost(new Fault.OrchestratorsDown()),
                         Invariant.REPLAY_IS_LIVE_STATE,
                         alwaysReturn("cluster.DecisionImport#imported", NONE)),
+                mutant(
+                        "import-reopens-a-failover",
+                        "an agent's start of a failover takes effect although the journal has completed it",
+                        Exposure.kept("import-repeats-a-completed-failover"),
+                        Invariant.REPLAY_IS_LIVE_STATE,
+                        alwaysReturn("protocol.internal.SettledDecisions#include", Constants.FALSE)),
                 mutant(
                         "key-kept-without-hosts",
                         "an orchestrator that reaches no host keeps the decider key",

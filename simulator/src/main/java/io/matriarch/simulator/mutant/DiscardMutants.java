@@ -3,7 +3,7 @@ package io.matriarch.simulator.mutant;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
-/** The rewinds by which ordinary commands destroyed acknowledged commits in Matriarch 0.3.0. */
+/** The rewinds by which ordinary commands destroyed acknowledged commits in earlier releases. */
 final class DiscardMutants {
     private static final int MOST_SEEDS = 5;
     private static final String RULE = "agent.postgres.internal.discard.DiscardRule#";
@@ -15,6 +15,18 @@ final class DiscardMutants {
 
     static List<Mutant> all() {
         return List.of(
+                mutant(
+                        "promotion-gives-up-a-left-out-timeline",
+                        "a promotion takes the timeline of a member that was left out for one of the upstream",
+                        "promotion-after-a-primary-was-left-out",
+                        Invariant.COMMITS_VANISH_ONLY_BY_DECISION,
+                        Mutation.alwaysReturn("protocol.internal.discard.ForcedAdoption#mayPrecede", Constants.FALSE)),
+                mutant(
+                        "restored-etcd-is-trusted",
+                        "a replaced primary starts although another member shows it its successor",
+                        "replaced-primary-boots-into-a-restored-etcd",
+                        Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
+                        Mutation.alwaysReturn("agent.WalIntegrity#unknownSuccessor", Constants.EMPTY)),
                 mutant(
                         "existing-data-is-bootstrapped",
                         "after remove the declared primary leads, however stale, and the others are rewound to it",

@@ -3,6 +3,8 @@ package io.matriarch.simulator.mutant;
 import io.matriarch.agent.LeaseAnswer;
 import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.lease.LeaderLease.Renewal;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Handover;
 import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.util.Optional;
@@ -91,5 +93,10 @@ public final class LeaseHooks {
     /** The watchdog process is taken to rest, whatever it says. */
     public static Vigil resting(Vigil found) {
         return new Vigil.Rest();
+    }
+
+    /** A release is not taken for a handover. */
+    public static Optional<Handover> onlyAnAdoption(ClusterState state) {
+        return state.handover().filter(handover -> handover.kind().adopts());
     }
 }

@@ -29,7 +29,7 @@ final class WatchdogMutants {
     private WatchdogMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(ofFreezing(), ofThawing(), ofWaivers(), ofWaiverLimits())
+        return Stream.of(ofFreezing(), ofThawing(), ofWaivers(), ofWaiverLimits(), ofLaterEpochs())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -188,6 +188,15 @@ final class WatchdogMutants {
                         UNFENCED,
                         callYields(permission, "protocol.cluster.ClusterState#handover", Constants.EMPTY)),
                 mutant(
+                        "waived-in-a-release",
+                        "a primary keeps its waiver while its cluster is released to Patroni",
+                        Exposure.kept("release-ends-the-waiver"),
+                        UNFENCED,
+                        Mutation.replaceCall(
+                                permission,
+                                "protocol.cluster.ClusterState#handover",
+                                "simulator.mutant.LeaseHooks#onlyAnAdoption")),
+                mutant(
                         "waiver-trusted-by-an-emptied-etcd",
                         "an etcd that has lost its keys trusts a replaced primary because it still runs",
                         inQuorumMode(strike(1, 1, 43, new Fault.CutFromOrchestrators(Target.LEADER))
@@ -195,6 +204,29 @@ final class WatchdogMutants {
                                 .and(31.95, 31.95, 0, new Fault.KeysDeleted())),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
                         alwaysReturn(DEADLINE + "isUnproven", FALSE)));
+    }
+
+    private static List<Mutant> ofLaterEpochs() {
+        return List.of(
+                mutant(
+                        "later-key-before-the-deadline",
+                        "a primary with a waiver acquires a later epoch before the watchdog process is armed",
+                        Exposure.kept("later-epoch-waits-for-the-watchdog"),
+                        UNFENCED,
+                        callYields("agent.LeaseKeeping#ask", DEADLINE + "isBeingArmed", FALSE)),
+                mutant(
+                        "old-epoch-recorded-without-standbys",
+                        "a primary whose standbys were detached records its epoch in an emptied etcd",
+                        Exposure.kept("etcd-emptied-right-after-a-quorum-failover"),
+                        Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
+                        callYields("agent.LeaseKeeping#forgotten", "agent.Singing#awaitsStandbys", FALSE)),
+                mutant(
+                        "frozen-through-a-later-epoch",
+                        "a frozen primary is not killed when its agent accepts a later epoch",
+                        Exposure.kept("frozen-primary-hears-of-a-later-epoch"),
+                        UNFENCED,
+                        callYields(DEADLINE + "mayFreeze", "java.util.Optional#isPresent", TRUE),
+                        callYields(DEADLINE + "mayFreeze", "java.util.Optional#equals", TRUE)));
     }
 
     private static Mutant mutant(

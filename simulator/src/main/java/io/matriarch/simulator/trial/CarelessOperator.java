@@ -33,6 +33,7 @@ final class CarelessOperator {
     private final List<ClusterSpec> earlier = new ArrayList<>();
     private final Runnable emptyJournal;
     private Runnable backup;
+    private Runnable etcdSnapshot = () -> {};
     private ClusterSpec inventory;
 
     CarelessOperator(AkkaRuntime runtime, TwoSites sites, World site) {
@@ -118,6 +119,14 @@ final class CarelessOperator {
             inventory = withoutUpstream();
             applyAgain();
         });
+    }
+
+    void backUpEtcd() {
+        etcdSnapshot = site.etcd.snapshot();
+    }
+
+    void restoreEtcd() {
+        etcdSnapshot.run();
     }
 
     void backUpJournal() {

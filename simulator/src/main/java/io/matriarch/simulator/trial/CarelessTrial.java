@@ -139,6 +139,7 @@ final class CarelessTrial {
         // A new cluster has its synchronous standbys by then.
         pass(Duration.ofSeconds(3));
         operators.forEach(CarelessOperator::backUpJournal);
+        operators.forEach(CarelessOperator::backUpEtcd);
     }
 
     private void take(PlannedFault step) {
@@ -214,6 +215,7 @@ final class CarelessTrial {
             }
             case BACK_UP_JOURNAL -> installation().forEach(CarelessOperator::backUpJournal);
             case RESTORE_JOURNAL, EMPTY_JOURNAL -> replaceJournal(command == OperatorCommand.EMPTY_JOURNAL);
+            case RESTORE_ETCD -> current.restoreEtcd();
             case FORCE_FAILOVER -> mayNeedConsent |= current.give(new ClusterCommand.Failover(Optional.empty(), true));
             case FOLLOW_ADVICE -> mayNeedConsent |= followOne(current, current.advice(), random);
             case SITE_SWITCHOVER, SITE_DISASTER -> changeDirection(command == OperatorCommand.SITE_DISASTER);

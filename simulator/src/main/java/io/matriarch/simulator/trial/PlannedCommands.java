@@ -114,6 +114,7 @@ record PlannedCommands(World world) {
                     BACK_UP_JOURNAL,
                     RESTORE_JOURNAL,
                     EMPTY_JOURNAL,
+                    RESTORE_ETCD,
                     FORCE_FAILOVER,
                     FOLLOW_ADVICE -> throw new IllegalArgumentException(name.word() + " needs a careless operator");
             case ROTATE -> new ClusterCommand.Rotate();

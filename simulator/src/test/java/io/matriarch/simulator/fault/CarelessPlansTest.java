@@ -21,6 +21,7 @@ class CarelessPlansTest {
         assertThat(plans("operator", 70).flatMap(plan -> plan.commands().stream()))
                 .containsAll(Stream.of(OperatorCommand.values())
                         .filter(OperatorCommand::isCareless)
+                        .filter(command -> command != OperatorCommand.RESTORE_ETCD)
                         .toList());
     }
 

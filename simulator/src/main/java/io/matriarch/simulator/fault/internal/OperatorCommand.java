@@ -82,6 +82,8 @@ public enum OperatorCommand {
     /** From the last backup; the first is taken when the clusters are built. */
     RESTORE_JOURNAL,
     EMPTY_JOURNAL,
+    /** From a snapshot that is taken when the clusters are built. No profile draws it. */
+    RESTORE_ETCD,
     FORCE_FAILOVER,
 
     /** One of the commands that {@code list} offers. */

@@ -80,6 +80,17 @@ final class Leases {
         return leases.containsKey(id);
     }
 
+    /** Returns the action that restores the present leases, each with its full time to live. */
+    Runnable snapshot() {
+        var saved = new LinkedHashMap<>(leases);
+        return () -> {
+            leases.clear();
+            saved.forEach((id, lease) -> leases.put(id, new Lease(lease.seconds)));
+            promote();
+            resume();
+        };
+    }
+
     /** etcd has a new leader. */
     void promote() {
         for (var lease : leases.values()) {

@@ -217,6 +217,17 @@ final class Store {
         }
     }
 
+    /** Returns the action that restores the present keys. */
+    Runnable snapshot() {
+        var saved = new LinkedHashMap<>(keys);
+        return () -> {
+            deleteAll();
+            keys.putAll(saved);
+            saved.keySet().forEach(onKey);
+            onChange.run();
+        };
+    }
+
     private void delete(List<String> gone) {
         if (remove((key, _) -> gone.contains(key))) {
             revision++;

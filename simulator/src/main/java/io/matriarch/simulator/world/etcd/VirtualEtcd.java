@@ -214,6 +214,16 @@ public final class VirtualEtcd {
         store.deleteAll();
     }
 
+    /** Takes a snapshot, and returns the action that restores it. Revisions go on, as with {@code etcdutl snapshot restore --bump-revision}. */
+    public Runnable snapshot() {
+        var restoreLeases = leases.snapshot();
+        var restoreKeys = store.snapshot();
+        return () -> {
+            restoreLeases.run();
+            restoreKeys.run();
+        };
+    }
+
     // The truth
 
     /** Whose the leader key is. */
