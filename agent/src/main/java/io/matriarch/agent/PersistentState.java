@@ -59,7 +59,7 @@ final class PersistentState {
 
     /** A primary that runs under a valid proof has not been replaced. */
     static void etcdForgotItsEpoch(Turn turn) {
-        if (!turn.server.isUp() || WriteDeadline.isUnproven(turn)) {
+        if (!turn.server.isUp() || WriteDeadline.hasOutlivedItsProof(turn)) {
             var end = turn.server.endOfWal().orElse(UNKNOWN_END);
             remember(turn, last -> last.map(known -> known.writable() ? known.unconfirmed(end) : known));
         }

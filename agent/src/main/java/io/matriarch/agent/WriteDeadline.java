@@ -197,10 +197,16 @@ record WriteDeadline(
 
     /** W6: whether the server runs although it may have been replaced. */
     static boolean isUnproven(Turn turn) {
+        return hasOutlivedItsProof(turn) || (reliesOnStandbys(turn) && Singing.awaitsStandbys(turn));
+    }
+
+    static boolean hasOutlivedItsProof(Turn turn) {
         return turn.server.deadline().isFrozen()
-                || (turn.pledge.waiver().isPresent()
-                        && !isOnlyMember(turn)
-                        && (!turn.hasAuthorityFor(turn.pledge.accepted()) || Singing.awaitsStandbys(turn)));
+                || (reliesOnStandbys(turn) && !turn.hasAuthorityFor(turn.pledge.accepted()));
+    }
+
+    private static boolean reliesOnStandbys(Turn turn) {
+        return turn.pledge.waiver().isPresent() && !isOnlyMember(turn);
     }
 
     // The waiver

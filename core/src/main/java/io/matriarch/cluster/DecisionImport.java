@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import io.matriarch.protocol.agent.LoggedDecision;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.LogPosition;
 import io.matriarch.protocol.event.AgentDecisionsImported;
@@ -98,6 +99,7 @@ final class DecisionImport {
                         && repeated.stream().anyMatch(event -> starts(event, change)))
                 .flatMap(change -> change instanceof LeadershipChange.Failover failover
                                 && SettledDecisions.openChange(state).isEmpty()
+                                && state.leader().map(Leadership::epoch).equals(Optional.of(failover.epoch()))
                         ? state.leader()
                                 .<ClusterEvent>map(
                                         leader -> FirstWrite.completed(failover, leader.timeline(), leader.since()))

@@ -5,6 +5,7 @@ import static io.matriarch.testing.Scene.aStandbyClusterOf;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.BootstrapStarted;
@@ -148,10 +149,17 @@ final class GivenUpWalTest {
 
         var state = found.evolve(adoption.apply(isInThisJournal))
                 .evolve(adoption.apply(false))
+                .evolve(new LeaderRecovered(new Epoch(101), instance(1), "rewound", Optional.of(new Timeline(2)), AT))
                 .evolve(new PromotionStarted(
                         new OperationId("promotion"), new Epoch(102), instance(1), upstream, "declared", AT));
 
         assertThat(ranges(promoted(state, 5))).isEmpty();
+
+        var aborted = state.evolve(
+                new FailoverAbandoned(new OperationId("promotion"), new Epoch(102), instance(1), "no etcd", AT));
+        assertThat(FailoverPolicy.followsAbortedPromotion(aborted))
+                .as("its leader needs a new epoch to become writable")
+                .isTrue();
     }
 
     @Test

@@ -168,7 +168,12 @@ record LocalWalStorage(
                         new WalDamage(survey.readable(), survey.damage().orElseThrow()));
             }
             var successors = new ArrayList<Timeline>();
-            var poll = new MemberPoll(members, comparison, waiting.deadline(BEFORE_START));
+            var poll = new MemberPoll(
+                    members,
+                    comparison,
+                    waiting.deadline(BEFORE_START),
+                    theirs ->
+                            theirs.history().current().compareTo(ours.history().current()) > 0);
             for (var answer = poll.next(); answer.isPresent(); answer = poll.next()) {
                 var theirs = answer.get().past();
                 if (theirs.receives()

@@ -8,6 +8,7 @@ import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.SiteSwitchAdvanced;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.discard.ForcedAdoption;
 import io.matriarch.protocol.internal.discard.FoundHistory;
 import io.matriarch.protocol.internal.discard.GivenUp;
@@ -22,6 +23,9 @@ import java.util.Optional;
  * @param next what {@code event} has made of {@code before} otherwise
  */
 record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState next) {
+
+    /** An open range without a timeline in it. By an open range the failover policy knows that a promotion has not succeeded yet. */
+    private static final GivenUp.Range AWAITS_PROMOTION = new GivenUp.Range(GivenUp.OPEN, GivenUp.OPEN, Lsn.ZERO);
 
     ClusterState evolve() {
         var givenUp = next.system()
@@ -79,7 +83,7 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
         if (before.isStandby() && before.leader().isPresent() && !(event instanceof ClusterAdopted)) {
             var followsEarlierTimeline =
                     timeline < before.leader().get().timeline().value();
-            return followsEarlierTimeline && awaitsPromotion(known)
+            return followsEarlierTimeline && !known.ranges().contains(AWAITS_PROMOTION)
                     ? known.withTimelines(timeline, GivenUp.OPEN)
                     : known;
         }
@@ -90,7 +94,8 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
                 : known.withoutOpenRanges();
         if (event instanceof ClusterAdopted adopted) {
             // A member that was left out may have written any timeline number that the upstream uses.
-            return ForcedAdoption.mayPrecede(adopted.epoch()) ? own : own.withTimelines(timeline, GivenUp.OPEN);
+            return own.withTimelines(
+                    ForcedAdoption.mayPrecede(adopted.epoch()) ? AWAITS_PROMOTION.first() : timeline, GivenUp.OPEN);
         }
         // The numbers that this site has skipped may be those of such a member. The other site takes later ones.
         return own.withTimelines(

@@ -79,7 +79,7 @@ public record RestoreSources(Repositories repositories, DataInspection inspectio
         for (var repository : catalog.repositories()) {
             if (repository.name().startsWith("repo") && repository.problem().isPresent()) {
                 throw new IOException(
-                        "cannot read %s, which may have later WAL: %s; to do without it, name a backup in pg_pitr.set"
+                        "cannot read %s, which may have later WAL: %s; to do without it, remove this cluster and declare it again with a backup in pg_pitr.set"
                                 .formatted(
                                         repository.name(), repository.problem().get()));
             }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Asks several servers for their history at once, and hands out the answers as they come: a lost host delays none of the others. */
 public final class MemberPoll {
@@ -21,6 +22,12 @@ public final class MemberPoll {
     private int open;
 
     public MemberPoll(List<Upstream> members, Comparison comparison, Deadline deadline) {
+        this(members, comparison, deadline, _ -> false);
+    }
+
+    /** @param maySucceed which members are also asked what they have published; that delays their answers */
+    public MemberPoll(
+            List<Upstream> members, Comparison comparison, Deadline deadline, Predicate<Fitness.Past> maySucceed) {
         var queue = new LinkedBlockingQueue<Optional<Answer>>();
         this.answers = queue;
         this.deadline = deadline;
@@ -32,8 +39,10 @@ public final class MemberPoll {
                         .map(past -> new Answer(
                                 member,
                                 past,
-                                history.setting(GivenUpParameter.NAME)
-                                        .toOptional()
+                                Optional.of(past)
+                                        .filter(maySucceed)
+                                        .flatMap(_ -> history.setting(GivenUpParameter.NAME)
+                                                .toOptional())
                                         .orElse(GivenUpParameter.PENDING))));
             }
         }));
