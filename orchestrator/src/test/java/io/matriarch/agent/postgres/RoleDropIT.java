@@ -28,7 +28,11 @@ class RoleDropIT {
                     GRANT CREATE ON SCHEMA public TO former, idle, limited;
                     CREATE SCHEMA app;
                     GRANT ALL ON SCHEMA app TO former;
+                    CREATE SCHEMA ext;
+                    CREATE EXTENSION citext SCHEMA ext;
+                    GRANT USAGE ON SCHEMA ext TO former;
                     SET ROLE former;
+                    CREATE TABLE app.names (name ext.citext PRIMARY KEY, alias_of ext.citext REFERENCES app.names);
                     CREATE TABLE app.parent (id int PRIMARY KEY);
                     CREATE TABLE app.child (id int REFERENCES app.parent);
                     CREATE FUNCTION who() RETURNS name SECURITY DEFINER LANGUAGE sql AS 'SELECT current_user';
@@ -44,6 +48,7 @@ class RoleDropIT {
             assertThat(primary.query("SELECT count(*) FROM narrow")).isEqualTo("1");
 
             primary.execute("INSERT INTO app.parent VALUES (1)", "INSERT INTO app.child VALUES (1)");
+            primary.execute("INSERT INTO app.names VALUES ('Ann', NULL), ('Annie', 'ann')");
 
             var heir = "dropped_limited_" + primary.query("SELECT 'limited'::regrole::oid");
             primary.execute("DROP VIEW narrow", "GRANT pg_read_all_data TO " + heir);

@@ -37,7 +37,7 @@ record HbaLine(
     private static final Pattern FIELD = Pattern.compile("#.*+|" + TOKEN + "(?:,\\s*+" + TOKEN + ")*+");
 
     /** What Java's regular expressions take in another sense than PostgreSQL's: classes, options, and most escapes. */
-    private static final Pattern READ_OTHERWISE = Pattern.compile("\\[[:.=]|\\(\\?|^/\\*|&&|\\\\[^dsw\\W]");
+    private static final Pattern READ_OTHERWISE = Pattern.compile("\\[[:.=]|\\(\\?(?!:)|^/\\*|&&|\\\\[^dsw\\W]");
 
     /** A client's address, with the host names that are known to stand for it. */
     record Client(InetAddress address, List<String> names, boolean isMember, boolean isOwnHost) {
@@ -94,8 +94,15 @@ record HbaLine(
         return method.equals(SCRAM) || method.equals("md5") || method.equals("password") || method.equals(TRUST);
     }
 
-    boolean namesFile() {
-        return Stream.concat(databases.stream(), users.stream()).anyMatch(token -> token.startsWith("@"));
+    /** Whether it names a file, or has a regular expression that Java would read in another sense. */
+    boolean hasUnknownNames() {
+        return Stream.concat(databases.stream(), users.stream()).anyMatch(HbaLine::isUnknown);
+    }
+
+    private static boolean isUnknown(String token) {
+        var text = unquoted(token);
+        return token.startsWith("@")
+                || (text.startsWith("/") && READ_OTHERWISE.matcher(text).find());
     }
 
     boolean matches(PooledRole role) {
@@ -115,13 +122,10 @@ record HbaLine(
     }
 
     private boolean matchesName(String token, String name) {
-        if (token.equals(ALL) || token.startsWith("@")) {
+        if (token.equals(ALL) || isUnknown(token)) {
             return token.equals(ALL) || !admitsPassword();
         }
         var text = unquoted(token);
-        if (text.startsWith("/") && READ_OTHERWISE.matcher(text).find()) {
-            return !admitsPassword();
-        }
         try {
             return text.startsWith("/")
                     ? Pattern.compile(text.substring(1)).matcher(name).find()

@@ -55,10 +55,10 @@ public final class PoolerHba {
     /** For a condition: what of an adopted pg_hba.conf cannot be followed. */
     public static Optional<String> problem(RuleFiles files) {
         return HbaLine.parse(files.declared()).stream()
-                .filter(line -> line.namesFile() && !line.admitsPassword())
+                .filter(line -> line.hasUnknownNames() && !line.admitsPassword())
                 .findFirst()
                 .map(line ->
-                        ("PgBouncer refuses everybody whom the adopted pg_hba.conf may restrict by another file (%s %s);"
+                        ("PgBouncer refuses every role that the adopted pg_hba.conf may restrict by another file or a regular expression (%s %s);"
                                         + " declare the rules in pg_default_hba_rules")
                                 .formatted(String.join(",", line.databases()), String.join(",", line.users())));
     }

@@ -193,7 +193,8 @@ public final class ServiceGaps {
     /** Tries a client from each network that one of those lines names, and from those that the service is open to. */
     private static List<String> probe(
             Client member, ServiceSpec service, List<HbaLine> lines, Predicate<Client> isKeptOut) {
-        var networks = new LinkedHashSet<>(service.allow().orElse(PrivateNetworks.ALL.subList(0, 3)));
+        var allowed = service.allow().orElse(PrivateNetworks.ALL.subList(0, 3));
+        var networks = new LinkedHashSet<>(allowed.subList(0, Math.min(allowed.size(), MOST_PROBES / 2)));
         // The lines that restrict come first, in case there are too many to try all.
         Stream.concat(lines.stream().filter(line -> !line.admitsPassword()), lines.stream())
                 .forEach(line -> networks.add(line.isForEveryAddress(member) ? everything(member) : line.address()));

@@ -119,6 +119,11 @@ class PoolerHbaTest {
 
         inherited = Optional.of("local all all md5\nhost shop /^[[:lower:]]+$ all reject\n");
         assertThat(admits(spec, "app", "shop", MEMBER)).isFalse();
+        assertThat(PoolerHba.problem(files(spec))).get().asString().contains("[[:lower:]]");
+
+        inherited = Optional.of("local all all md5\nhost shop /^(?:cl|ext) all reject\nhost all all all md5\n");
+        assertThat(admits(spec, "app", "shop", MEMBER)).isTrue();
+        assertThat(admits(spec, "clerk", "shop", MEMBER)).isFalse();
 
         inherited = Optional.of("local all all md5\nhost shop @banned all reject\n");
         assertThat(admits(spec, "app", "shop", MEMBER)).isFalse();

@@ -34,7 +34,8 @@ final class RoleDrop {
 
     /**
      * One transaction, or DROP OWNED could drop its tables. What a superuser owns can gain nothing, and some of it needs a superuser. A
-     * restrictive policy would not hold for the heir. Foreign keys are checked as a table's owner, who has to reach its schema.
+     * restrictive policy would not hold for the heir. Foreign keys are checked as a table's owner, who has to reach the schemas of the tables
+     * and of the key's operators.
      */
     private static final String DISOWN = """
             DECLARE
@@ -48,7 +49,9 @@ final class RoleDrop {
                     RAISE 'a restrictive policy on %% would no longer limit its functions and views; reassign or drop them first', restricted;
                 END IF;
                 FOR used IN SELECT nspname FROM pg_namespace n WHERE NOT former.rolsuper AND has_schema_privilege(former.oid, n.oid, 'USAGE')
-                    AND EXISTS (SELECT FROM pg_class WHERE relnamespace = n.oid AND relowner = former.oid AND relpersistence <> 't') LOOP
+                    AND EXISTS (SELECT FROM pg_class c LEFT JOIN pg_constraint k ON k.contype = 'f' AND c.oid IN (k.conrelid, k.confrelid)
+                        LEFT JOIN pg_operator o ON o.oid = ANY (k.conpfeqop || k.conppeqop || k.conffeqop) AND o.oprnamespace <> 'pg_catalog'::regnamespace
+                        WHERE n.oid IN (relnamespace, o.oprnamespace) AND relowner = former.oid AND relpersistence <> 't') LOOP
                     EXECUTE format('GRANT USAGE ON SCHEMA %%I TO %%I', used, %1$s);
                 END LOOP;
                 EXECUTE format('REASSIGN OWNED BY %%I TO %%I', %2$s, CASE WHEN former.rolsuper THEN current_user ELSE %1$s END);
