@@ -45,6 +45,24 @@ class DiscardRuleTest {
     }
 
     @Test
+    void onlyADecisionOnThisVeryTimelineShowsASuccessor() {
+        var three = new Timeline(3);
+        var decided = GivenUpParameter.value(three, NOTHING.withTimelines(2, 2));
+        var foreign = GivenUpParameter.value(three, GivenUp.everything(SYSTEM));
+
+        assertThat(GivenUpParameter.successorOf(SUCCESSOR, decided, past(3, "1 0/500\n2 0/900", 2000, false)))
+                .contains(three);
+        assertThat(GivenUpParameter.successorOf(SUCCESSOR, decided, past(3, "1 0/500", 2000, false)))
+                .contains(three);
+        assertThat(GivenUpParameter.successorOf(SUCCESSOR, decided, past(3, "1 0/700\n2 0/900", 2000, true)))
+                .as("the timeline 2 of a former upstream")
+                .isEmpty();
+        assertThat(GivenUpParameter.successorOf(SUCCESSOR, foreign, past(3, "1 0/700", 2000, true)))
+                .as("a former upstream that Matriarch does not run")
+                .isEmpty();
+    }
+
+    @Test
     void walWithoutACommitNeedsNoDecision() {
         commits = 0;
 

@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres.internal.discard;
 
 import io.matriarch.agent.postgres.Fitness;
+import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.discard.GivenUp;
 import java.util.Optional;
@@ -40,15 +41,23 @@ public final class GivenUpParameter {
 
     /**
      * The timeline of {@code member}, if a decision has put it in the place of the one that {@code primary} is on. Nothing is published for the
-     * timeline of an aborted promotion, or of one by hand.
+     * timeline of an aborted promotion, or of one by hand. A member that has stayed with a former upstream relays that one's decisions, which
+     * concern other timelines of the same numbers.
      */
     public static Optional<Timeline> successorOf(Fitness.Past primary, String value, Fitness.Past member) {
         var own = primary.history().current();
         return read(value, member)
-                .filter(givenUp -> !value.isEmpty()
-                        && givenUp.system().equals(primary.system())
-                        && givenUp.from(own).isPresent())
+                .filter(givenUp -> givenUp.system().equals(primary.system())
+                        && givenUp.withoutOpenRanges().from(own).isPresent()
+                        && !hasAnotherOfThatNumber(member.history(), primary.history()))
                 .map(_ -> member.history().current())
                 .filter(timeline -> timeline.compareTo(own) > 0);
+    }
+
+    private static boolean hasAnotherOfThatNumber(TimelineHistory theirs, TimelineHistory ours) {
+        var before = theirs.ancestors().stream()
+                .takeWhile(ancestor -> !ancestor.timeline().equals(ours.current()))
+                .toList();
+        return before.size() < theirs.ancestors().size() && !before.equals(ours.ancestors());
     }
 }
