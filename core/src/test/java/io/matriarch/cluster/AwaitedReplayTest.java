@@ -8,9 +8,13 @@ import io.matriarch.cluster.internal.drain.DrainWarnings;
 import io.matriarch.protocol.agent.PostgresReport.Replay;
 import io.matriarch.protocol.agent.PostgresReport.Startup;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterReconfigured;
+import io.matriarch.protocol.event.InstanceRedeclared;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.drain.DrainOrder;
+import io.matriarch.protocol.spec.CrossZoneSync;
+import io.matriarch.protocol.spec.ZonePolicy;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradePhase;
@@ -41,6 +45,22 @@ class AwaitedReplayTest {
 
         replay(2, Startup.WAITING_FOR_WAL, IDLE);
         assertThat(orders()).containsExactly("drain", "", "");
+    }
+
+    @Test
+    void aSwitchoverUnblocksAnotherStandbyOnlyIfTheSuccessorsCommitsNeedIt() {
+        scene = Scene.aQuorumCluster().commanded(SWITCHOVER);
+        afterCheckpoint();
+        replay(3, Startup.RECOVERY_CONFLICT, REPORTING);
+        assertThat(orders()).containsExactly("drain", "", "");
+
+        for (var member : scene.state().instances().values()) {
+            var zone = member.id().equals(Scene.instance(3)) ? "b" : "a";
+            scene.happened(new InstanceRedeclared(member.spec().inZone(zone), scene.now()));
+        }
+        var policy = new ZonePolicy(CrossZoneSync.REQUIRE, Optional.empty());
+        scene.happened(new ClusterReconfigured(policy.declaredIn(scene.state().settings()), scene.now()));
+        assertThat(orders()).containsExactly("", "", "unblock");
     }
 
     @Test

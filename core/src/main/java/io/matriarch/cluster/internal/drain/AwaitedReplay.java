@@ -4,6 +4,8 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.drain.DrainOrder;
@@ -33,14 +35,20 @@ public record AwaitedReplay(Drain ofPrimary, List<InstanceId> standbys, Instant 
         return ofSwitchover(context).or(() -> ofUpgrade(context)).or(() -> ofRestart(context));
     }
 
+    /** The successor, and the standbys that its commits need. The old primary has nothing to replay. */
     private static Optional<AwaitedReplay> ofSwitchover(DecisionContext context) {
-        return context.state().change().orElse(null) instanceof LeadershipChange.Switchover change
-                        && change.isBeingPrepared()
-                ? Optional.of(new AwaitedReplay(
-                        new Drain(context, change.operation(), change.from()),
-                        List.of(change.to()),
-                        change.startedAt()))
-                : Optional.empty();
+        var state = context.state();
+        if (!(state.change().orElse(null) instanceof LeadershipChange.Switchover change && change.isBeingPrepared())) {
+            return Optional.empty();
+        }
+        var drain = new Drain(context, change.operation(), change.from());
+        var set = state.isQuorum() ? Zones.of(state).afterSwitchover(change.from(), change.to()) : StandbySet.NONE;
+        var all = new AwaitedReplay(
+                drain,
+                context.members(
+                        id -> id.equals(change.to()) || (set.standbys().contains(id) && !id.equals(change.from()))),
+                change.startedAt());
+        return Optional.of(all.holdsUp(set) ? all : new AwaitedReplay(drain, List.of(change.to()), change.startedAt()));
     }
 
     /** It lasts beyond the stop, because the primary's last WAL can cause a new conflict. */
@@ -85,9 +93,14 @@ public record AwaitedReplay(Drain ofPrimary, List<InstanceId> standbys, Instant 
                                 new Drain(context, task.operation(), primary.id()),
                                 List.copyOf(set.standbys()),
                                 task.startedAt())))
-                .filter(replay ->
-                        set.count(replay.matching(id -> replay.report(id).isPresent() && !replay.isBehind(id)))
-                                < set.acknowledgements());
+                .filter(replay -> replay.holdsUp(set));
+    }
+
+    private boolean holdsUp(StandbySet set) {
+        var ready = set.standbys().stream()
+                .filter(id -> report(id).isPresent() && !isBehind(id))
+                .count();
+        return ready < set.acknowledgements();
     }
 
     /** Under {@code --no-terminate} no reader is ended while the operation can still be aborted. */
