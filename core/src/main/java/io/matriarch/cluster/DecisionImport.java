@@ -79,7 +79,7 @@ final class DecisionImport {
                 .ifPresent(this::abandonOwnChange);
         decided.forEach(this::admitCandidate);
         decided.stream()
-                .filter(LeaderRestartOrdered.class::isInstance)
+                .filter(event -> event instanceof LeaderRestartOrdered && !SettledDecisions.include(state, event))
                 .map(LeaderRestartOrdered.class::cast)
                 .findFirst()
                 .ifPresent(this::endOwnTask);

@@ -18,11 +18,13 @@ import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
+import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
@@ -146,6 +148,33 @@ final class DecisionImportTest {
             var again = importedInPages(ahead, base, log.subList(0, random.nextInt(log.size()) + 1), random);
             assertSameButForTheLogPosition(again, ahead, seed);
         }
+    }
+
+    @Test
+    void restartsNoPrimaryThatTheJournalHasReplaced() {
+        var epoch = journal.state().epoch();
+        agents.recorded().forEach(journal::happened);
+        journal.happened(new InstanceTaskStarted(new OperationId("own"), instance(1), TaskKind.REINIT, journal.now()));
+        var before = journal.state();
+        var restart = new LeaderRestartOrdered(
+                new OperationId("restart"), epoch, instance(1), List.of(), List.of(), "crashed", agents.now());
+
+        imported(List.of(entry(2, List.of(restart))));
+
+        assertSameButForTheLogPosition(journal.state(), before, 0);
+    }
+
+    @Test
+    void agentsDecideNothingWhileAMemberKnowsALaterEpoch() {
+        var crashed = Scene.aCluster().postgresCrashes(1, END).after(Duration.ofMillis(10));
+        crashed.standbyAt(2, END).standbyAt(3, END);
+        var restored = crashed.state();
+        var seen = crashed.react().standbyAt(3, END).seen();
+        IdGenerator ids = () -> new OperationId("next");
+
+        assertThat(ClusterReactions.failoverAndRejoin(restored, seen, crashed.now(), ids))
+                .isNotEqualTo(Reaction.none());
+        assertThat(AgentReactions.react(restored, seen, crashed.now(), ids)).isEqualTo(Reaction.none());
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.matriarch.protocol.event.FailoverRefused;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
+import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.StandbySetChosen;
@@ -36,6 +37,7 @@ public final class SettledDecisions {
                 && switch (event) {
                     case LeaderSuspected e -> e.epoch().isBefore(leader.epoch());
                     case LeaderRecovered e -> e.epoch().isBefore(leader.epoch());
+                    case LeaderRestartOrdered e -> e.epoch().isBefore(leader.epoch());
                     case FailoverDeferred e -> e.epoch().isBefore(leader.epoch());
                     case FailoverRefused e -> e.epoch().isBefore(leader.epoch());
                     case StandbySetChosen e -> e.epoch().isBefore(leader.epoch());
