@@ -3,6 +3,7 @@ package io.matriarch.recovery.internal;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.backup.SystemArchive;
@@ -108,7 +109,12 @@ public record RestorePlanner(
                 .toList();
         if (plans.isEmpty()) {
             return none("no backup is known to lie on the timeline history of %s; choose with --timeline or --backup"
-                    .formatted(asked.sentence()));
+                            .formatted(asked.sentence())
+                    + earlier.stream()
+                            .flatMap(plan -> plan.archive().unreadableHistory().stream())
+                            .findFirst()
+                            .map("; the history file of timeline %s is unreadable"::formatted)
+                            .orElse(""));
         }
         for (var condition : conditions(asked, plans)) {
             var left = plans.stream().filter(condition.holds()).toList();
@@ -157,7 +163,10 @@ public record RestorePlanner(
 
     /** The preferred one first. Unless the operator names a backup or a timeline, "the latest" never means an earlier timeline or repository. */
     private List<Timeline> timelines(RestorePlan own, Restoration asked) {
-        var meant = new TargetTimelines(own.archive(), own.isOfOtherSite() ? TimelineLog.NONE : log);
+        var meant = log.periods().isEmpty()
+                ? new TargetTimelines(
+                        own.archive(), log, archivesOf(own.archive().system()))
+                : new TargetTimelines(own.archive(), own.isOfOtherSite() ? TimelineLog.NONE : log);
         var isNamed = asked.backup().isPresent();
         if (asked.timeline().isPresent()) {
             return asked
@@ -186,6 +195,15 @@ public record RestorePlanner(
             case RecoveryTarget.EndOfBackup _ -> own.isInFormerRepository() ? List.of() : meant.current();
             case RecoveryTarget.Transaction _, RecoveryTarget.RestorePoint _ -> meant.withoutDiscardedWal();
         };
+    }
+
+    /** A repository that was unreachable since a failover has only the timeline that was abandoned. */
+    private List<SystemArchive> archivesOf(SystemIdentifier system) {
+        return catalogs.values().stream()
+                .flatMap(catalog -> catalog.repositories().stream())
+                .flatMap(repository -> repository.archives().stream())
+                .filter(archive -> archive.system().equals(system))
+                .toList();
     }
 
     /** The newest backup, unless it may have ended just after the target. */

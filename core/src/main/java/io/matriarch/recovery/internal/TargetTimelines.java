@@ -14,11 +14,19 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The timelines that a recovery target may mean in one archive. */
-record TargetTimelines(SystemArchive archive, TimelineLog log) {
+/**
+ * The timelines that a recovery target may mean in one archive.
+ *
+ * @param witnesses the archives from which the current timeline is inferred where there is no log
+ */
+record TargetTimelines(SystemArchive archive, TimelineLog log, List<SystemArchive> witnesses) {
 
     /** Repositories and backups keep times in whole seconds. */
     static final Duration ROUNDING = Duration.ofSeconds(1);
+
+    TargetTimelines(SystemArchive archive, TimelineLog log) {
+        this(archive, log, List.of(archive));
+    }
 
     /** The end of a timeline is archived only with the first segment of the next, so a time may need a later timeline than its own. */
     List<Timeline> at(Instant moment) {
@@ -29,11 +37,12 @@ record TargetTimelines(SystemArchive archive, TimelineLog log) {
     /** For a target without a time. */
     List<Timeline> current() {
         return log.periods().isEmpty()
-                ? Stream.concat(
-                                archive.wal().stream().map(SystemArchive.WalRun::timeline),
-                                archive.backups().stream().map(SystemArchive.StoredBackup::timeline))
+                ? witnesses.stream()
+                        .flatMap(witness -> Stream.concat(
+                                witness.wal().stream().map(SystemArchive.WalRun::timeline),
+                                witness.backups().stream().map(SystemArchive.StoredBackup::timeline)))
                         .max(Comparator.naturalOrder())
-                        .filter(newest -> !mayBeAbandoned(newest))
+                        .filter(newest -> witnesses.stream().noneMatch(witness -> mayBeAbandoned(newest, witness)))
                         .stream()
                         .toList()
                 : inThisArchive(log.current());
@@ -44,11 +53,15 @@ record TargetTimelines(SystemArchive archive, TimelineLog log) {
         return !log.periods().isEmpty() && current().isEmpty();
     }
 
-    /** Whether a timeline without WAL forks before the end of that one. Either its WAL is missing or its promotion was aborted. */
-    private boolean mayBeAbandoned(Timeline newest) {
-        return archive.forks().stream()
-                .filter(fork -> fork.timeline().compareTo(newest) > 0)
-                .anyMatch(fork -> WalPath.to(fork.timeline(), archive).abandons(newest));
+    /** Whether a timeline without WAL may fork before the end of that one. Either its WAL is missing or its promotion was aborted. */
+    private boolean mayBeAbandoned(Timeline newest, SystemArchive witness) {
+        return witness.unreadableHistory()
+                        .filter(later -> later.compareTo(newest) > 0)
+                        .isPresent()
+                || witness.forks().stream()
+                        .filter(fork -> fork.timeline().compareTo(newest) > 0)
+                        .anyMatch(fork -> WalPath.to(fork.timeline(), archive.withForks(witness.forks()))
+                                .abandons(newest));
     }
 
     /**

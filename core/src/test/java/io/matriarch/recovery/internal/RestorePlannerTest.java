@@ -38,6 +38,7 @@ final class RestorePlannerTest {
     private final List<SystemArchive.WalRun> wal =
             new ArrayList<>(List.of(run(1, 10, 29, 10, 29), run(2, 15, 39, 33, 57), run(3, 40, 49, 62, 70)));
     private final List<SystemArchive> earlier = new ArrayList<>();
+    private final List<SystemArchive> inSecondRepository = new ArrayList<>();
     private TimelineLog log = LOG;
     private String repositoryName = "repo1";
     private final List<SystemArchive.Fork> forks = new ArrayList<>(List.of(fork(2, 1, 15), fork(3, 2, 40)));
@@ -162,6 +163,28 @@ final class RestorePlannerTest {
     }
 
     @Test
+    void withoutAJournalARepositoryThatHasMissedAFailoverIsNotFollowed() {
+        log = TimelineLog.NONE;
+        inSecondRepository.add(new SystemArchive(
+                OURS,
+                15,
+                SEGMENT,
+                List.of(backup(50, 2, 30, false)),
+                forks.subList(0, 1),
+                List.of(run(2, 15, 55, 33, 61))));
+        var targets = Stream.of(
+                        new RecoveryTarget.EndOfWal(),
+                        new RecoveryTarget.Transaction(4711),
+                        new RecoveryTarget.Position(new Lsn(45 * SEGMENT)))
+                .map(Restoration::to)
+                .toList();
+        assertThat(targets).allSatisfy(target -> assertThat(plan(target)).isEqualTo("40 on 3, 10 on 3"));
+
+        wal.removeLast();
+        assertThat(targets).allSatisfy(target -> assertThat(plan(target)).doesNotContain("50 on"));
+    }
+
+    @Test
     void aHistoryFileThatTheArchivedWalContradictsIsNotFollowed() {
         wal.set(1, run(2, 15, 45, 33, 59));
         forks.set(1, fork(3, 2, 44));
@@ -250,12 +273,13 @@ final class RestorePlannerTest {
                 repositoryName,
                 Stream.concat(earlier.stream(), Stream.of(archive())).toList(),
                 Optional.empty());
+        var second = new Catalog.Repository("repo2", inSecondRepository, Optional.empty());
         return new RestorePlanner(
                 new TreeMap<>(Map.of(
                         Scene.instance(1),
                         Catalog.unknown("its agent is unreachable"),
                         Scene.instance(2),
-                        new Catalog(List.of(repository), List.of(14, 15), Optional.empty()))),
+                        new Catalog(List.of(repository, second), List.of(14, 15), Optional.empty()))),
                 log,
                 archive -> archive.system().equals(OURS)
                         || log.periods().getFirst().system().equals(archive.system()));

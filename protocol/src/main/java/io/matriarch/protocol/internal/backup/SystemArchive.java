@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param backups oldest first
  * @param forks from the timeline history files
  * @param wal by timeline, then by segment
+ * @param unreadableHistory the highest timeline whose history file is there and cannot be read
  */
 public record SystemArchive(
         SystemIdentifier system,
@@ -22,12 +23,24 @@ public record SystemArchive(
         long segmentBytes,
         List<StoredBackup> backups,
         List<Fork> forks,
-        List<WalRun> wal) {
+        List<WalRun> wal,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> unreadableHistory) {
 
     public SystemArchive {
         backups = List.copyOf(backups);
         forks = List.copyOf(forks);
         wal = List.copyOf(wal);
+    }
+
+    /** Of an archive whose history files are all readable. */
+    public SystemArchive(
+            SystemIdentifier system,
+            int major,
+            long segmentBytes,
+            List<StoredBackup> backups,
+            List<Fork> forks,
+            List<WalRun> wal) {
+        this(system, major, segmentBytes, backups, forks, wal, Optional.empty());
     }
 
     /**
@@ -79,6 +92,6 @@ public record SystemArchive(
 
     /** The same by another timeline history. */
     public SystemArchive withForks(List<Fork> others) {
-        return new SystemArchive(system, major, segmentBytes, backups, others, wal);
+        return new SystemArchive(system, major, segmentBytes, backups, others, wal, unreadableHistory);
     }
 }

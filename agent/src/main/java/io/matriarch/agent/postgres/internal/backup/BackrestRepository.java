@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.spec.Restoration;
@@ -194,6 +195,7 @@ public final class BackrestRepository {
     private synchronized SystemArchive read(Stanza.Archive described, List<Stanza.Archive> parts) throws IOException {
         var forks = new ArrayList<SystemArchive.Fork>();
         var wal = new ArrayList<SystemArchive.WalRun>();
+        var unreadable = new ArrayList<Timeline>();
         for (var part : parts.reversed()) {
             var listing = listings.computeIfAbsent(
                     part.name() + described.system() + " " + described.segmentBytes(),
@@ -201,6 +203,7 @@ public final class BackrestRepository {
             listing.refresh();
             forks.addAll(listing.forks());
             wal.addAll(listing.runs());
+            unreadable.addAll(listing.unreadableHistories());
         }
         return new SystemArchive(
                 described.system(),
@@ -208,7 +211,8 @@ public final class BackrestRepository {
                 described.segmentBytes(),
                 parts.stream().flatMap(part -> part.backups().stream()).toList(),
                 forks,
-                WalListing.joined(wal));
+                WalListing.joined(wal),
+                unreadable.stream().max(Timeline::compareTo));
     }
 
     /** The last one is kept, because a plan and its restore both ask. */

@@ -48,6 +48,7 @@ final class WalListing {
     private final LinkedHashMap<String, List<SystemArchive.WalRun>> subdirectories = new LinkedHashMap<>();
 
     private final SortedMap<Timeline, History> histories = new TreeMap<>();
+    private final List<Timeline> unreadableHistories = new ArrayList<>();
 
     /** Each history repeats the forks of its ancestors; they are stored once. */
     private final Map<SystemArchive.Fork, SystemArchive.Fork> forks = new HashMap<>();
@@ -65,6 +66,7 @@ final class WalListing {
         var entries = repository.list(directory);
         subdirectories.keySet().removeIf(name -> !entries.has(name));
         histories.keySet().removeIf(timeline -> !entries.has(TimelineHistory.fileName(timeline)));
+        unreadableHistories.clear();
         entries.forEachEntry(
                 (name, file) -> TimelineHistory.timelineOf(name).ifPresent(timeline -> readHistory(timeline, file)));
         var names = newestFirst(entries);
@@ -122,7 +124,7 @@ final class WalListing {
                 .anyMatch(run -> run.last() - run.first() + 1 == segmentsPerSubdirectory);
     }
 
-    /** An unreadable file concerns only the restores that follow its timeline. */
+    /** An unreadable file concerns only the restores that may have to follow its timeline. */
     private void readHistory(Timeline timeline, JsonNode file) {
         var known = histories.get(timeline);
         var path = directory + "/" + TimelineHistory.fileName(timeline);
@@ -139,6 +141,7 @@ final class WalListing {
             }
         } catch (IOException | IllegalArgumentException e) {
             histories.remove(timeline);
+            unreadableHistories.add(timeline);
             LOG.warn("cannot read {} in {}: {}", path, repository.name(), e.getMessage());
         }
     }
@@ -181,6 +184,10 @@ final class WalListing {
 
     List<SystemArchive.WalRun> runs() {
         return subdirectories.values().stream().flatMap(List::stream).toList();
+    }
+
+    List<Timeline> unreadableHistories() {
+        return List.copyOf(unreadableHistories);
     }
 
     /** A timeline's own file comes before what later ones say of it. */

@@ -37,7 +37,7 @@ import java.util.TreeMap;
 
 /**
  * The shared repository of a real cluster after a failover. The old primary has archived discarded commits in the segment of the fork and in
- * the next. Member 2 is the new primary, and member 3 has been stopped since before the fork.
+ * the next. Member 2 is the new primary, and member 3 has been stopped since before the fork. Member 4 has no data.
  */
 final class ForkedArchive implements AutoCloseable {
 
@@ -90,7 +90,7 @@ final class ForkedArchive implements AutoCloseable {
         Herd.account().own(repository);
         var shared = Optional.of(new BackupSpec(Optional.of(repository.toString()), 2, false));
         herd = Herd.of(
-                3, "", ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(shared)), new TreeMap<>());
+                4, "", ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(shared)), new TreeMap<>());
         primary = herd.member(2);
     }
 
@@ -213,6 +213,19 @@ final class ForkedArchive implements AutoCloseable {
         var rows = rowsIn(RestoredData.of(home.data(), operation));
         restore.discard(operation);
         return rows;
+    }
+
+    /** What a new cluster, which has no data directory to tell it the timeline, would follow to the end of the archive. */
+    Timeline latestWithoutData() throws IOException {
+        var home = primary.home();
+        var repositories = new Repositories(home, Herd.account(), Ticker.system());
+        var self = primary.settings().instance();
+        return new RestoreSources(repositories, DataInspection.of(herd.member(4).home(), Herd.account()))
+                .leadingTo(self, repositories.all(self.cluster()), Restoration.to(new RecoveryTarget.EndOfWal()))
+                .getFirst()
+                .plan()
+                .path()
+                .timeline();
     }
 
     private String rowsIn(Path data) throws IOException {

@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.agent.postgres.Herd;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
@@ -13,6 +14,7 @@ import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -59,6 +61,18 @@ final class ForkedArchiveIT {
         archive.damage(Kind.WAL_AFTER_FORK, Damage.TRUNCATED);
 
         assertThat(archive.restore(Target.LSN)).isEqualTo(Target.LSN.rows);
+    }
+
+    @Test
+    void aNewClusterDoesNotTakeAnUnreadableHistoryFileForAbsent() throws IOException {
+        assertThat(archive.latestWithoutData()).isEqualTo(new Timeline(2));
+
+        for (var kind : List.of(Kind.CHILD_AT_FORK, Kind.WAL_AFTER_FORK, Kind.LAST_WAL)) {
+            archive.damage(kind, Damage.REMOVED);
+        }
+        Files.writeString(archive.damage(Kind.HISTORY, Damage.TRUNCATED), "garbled");
+
+        assertThatThrownBy(archive::latestWithoutData).hasMessageContaining("history file of timeline 2 is unreadable");
     }
 
     /** pgBackRest does not check an uncompressed file. */
