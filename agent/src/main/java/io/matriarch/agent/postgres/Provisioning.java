@@ -7,6 +7,7 @@ import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.backup.ArchiveGate;
 import io.matriarch.agent.postgres.internal.backup.BackrestRestore;
+import io.matriarch.agent.postgres.internal.backup.CopyIsolation;
 import io.matriarch.agent.postgres.internal.backup.PageDamage;
 import io.matriarch.agent.postgres.internal.backup.Repositories;
 import io.matriarch.agent.postgres.internal.backup.RestoreSources;
@@ -208,6 +209,11 @@ final class Provisioning {
             return false;
         }
         backupWasTried = true;
+        if (!cluster.inside().runsWorkers()) {
+            // A standby has to start with as many background workers as the server had that the backup was taken of.
+            LOG.info("pg_clone_from is backup, but falling back to pg_basebackup: pg_pitr lacks workers: true");
+            return false;
+        }
         Optional<String> id;
         try (var history = comparison.historyOf(source)) {
             id = MemberSettings.isMember(settings, source) || MemberSettings.isOtherSite(settings, source)
@@ -225,7 +231,12 @@ final class Provisioning {
             return false;
         }
         // The backup may have been taken by the cluster that this one is a copy of.
-        files.write(fresh.resolve(OwnerId.nameInData(settings.instance().cluster())), id.get() + "\n");
+        var taker = fresh.resolve(OwnerId.nameInData(settings.instance().cluster()));
+        if (cluster.inside().origin().isPresent()
+                && !OwnerId.read(taker).orElse(OwnerId.ORIGINAL).equals(id.get())) {
+            new CopyIsolation(fresh).forgetSettings();
+        }
+        files.write(taker, id.get() + "\n");
         walVolume.moveOut(fresh, settings, stamp);
         return true;
     }

@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.internal.parameter.AutoConfiguration;
 import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
@@ -56,6 +57,7 @@ final class CopyIsolationIT {
             var declared = backedUpTo(new BackupSpec(repository, 2, false)).withInterior(copyOf(source, false));
             try (var copies = Herd.of(2, "", declared, new TreeMap<>())) {
                 copies.bootstrap(1);
+                copies.declare(2, Map.of("pg_clone_from", "backup"));
                 copies.join(2, 1);
                 var copy = copies.member(1);
 
@@ -70,6 +72,11 @@ final class CopyIsolationIT {
                 assertThat(copy.query("SELECT sum(n) FROM orders")).isEqualTo("1");
 
                 assertThat(copy.query("SHOW archive_cleanup_command")).isEmpty();
+                copy.execute("ALTER SYSTEM SET archive_command = 'exit 99'");
+                assertThat(new AutoConfiguration(copy.home().data(), new ServerFiles(Herd.account()))
+                                .cleanWhileRunning())
+                        .as("the agent undoes it")
+                        .isTrue();
                 restoreAgain(copy);
                 assertThat(copy.query("SELECT concat(subenabled, subslotname) FROM pg_subscription"))
                         .as("after a restore from the source's backup")

@@ -210,9 +210,12 @@ public record RestoreResource(RestorePlanning planning) {
             return Optional.of(
                     "it is not known whether the cluster has subscriptions; " + consequence.formatted("those"));
         }
+        var ofSource = context.state().settings().inside().origin().isPresent()
+                ? ". If the backup was taken by the source of pg_pitr, they are disabled until you resume them (docs/backups.md)"
+                : "";
         return subscriptions
                 .filter(names -> names.total() > 0)
-                .map(names -> consequence.formatted("these subscriptions") + ": " + names.words());
+                .map(names -> consequence.formatted("these subscriptions") + ": " + names.words() + ofSource);
     }
 
     private static ClusterCommand.Restore command(Call call) {

@@ -43,7 +43,7 @@ public record BackrestFiles(Home home) {
             "case $1 in *.history) ;; *) [ \"$pid ${last#????????}\" = \"$PPID ${1#????????}\" ] && [ \"$last\" '>' \"$1\" ] && exit 1;; esac",
             "echo \"$PPID $1\" 1<>matriarch.wal-request || exit 1; ");
 
-    private static final String PUSH_SCRIPT = "archive-push.sh";
+    public static final String PUSH_SCRIPT = "archive-push.sh";
 
     private static final String PUSH_SCRIPT_TEXT = resource(PUSH_SCRIPT);
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * Keeps the copy of a drill, a branch or a {@code pg_pitr} cluster from acting as its source. It is applied in single-user mode, before any
  * server runs on the data. That server then has no background workers, and so no scheduled jobs.
  */
-record CopyIsolation(Path data) {
+public record CopyIsolation(Path data) {
 
     /** What an operator needs to resume the subscriptions after a true recovery. */
     private static final String SUBSCRIPTIONS = "matriarch.subscriptions.csv";
@@ -34,6 +34,11 @@ record CopyIsolation(Path data) {
     /** After the statements have run. */
     void finish() throws IOException {
         ServerFiles.sync(data.resolve(SUBSCRIPTIONS));
+        forgetSettings();
+    }
+
+    /** A standby that is made from the source's backup needs only this, because it replays the statements. */
+    public void forgetSettings() throws IOException {
         var altered = data.resolve("postgresql.auto.conf");
         BackupRecovery.removeLines(altered, NOT_INHERITED);
         BackupRecovery.removeLines(altered, WORKERS);

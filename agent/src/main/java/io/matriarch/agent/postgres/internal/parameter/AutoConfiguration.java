@@ -108,7 +108,7 @@ public final class AutoConfiguration {
                 || (name.equals("ssl") && renderedValue(name).equals("on") && membersNeedTls())
                 || (name.equals(DURABILITY) && mustCommitDurably())
                 || (OF_ARCHIVE.contains(name)
-                        && renderedValue("archive_command").contains(BackrestFiles.PROGRAM + " --config="));
+                        && renderedValue("archive_command").contains(BackrestFiles.PUSH_SCRIPT));
     }
 
     private static long number(String text) {
