@@ -5,6 +5,7 @@ import io.matriarch.failover.LeaderCondition.Trouble;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.HostProbe;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Suspicion;
@@ -128,13 +129,23 @@ final class Revocation implements FailoverRule {
     private boolean isUnchallenged() {
         var record = standbys.record().map(stored -> stored.record().epoch());
         return record.filter(leader.epoch()::isBefore).isEmpty()
-                || state.instances().keySet().stream()
-                        .filter(id -> !id.equals(leader.instance()))
-                        .allMatch(id -> seen.node(id)
-                                .word()
-                                .filter(word -> record.get().isBefore(word.accepted())
-                                        && !word.postgres().mayBeWritable())
-                                .isPresent());
+                || (!mayHaveCommittedElsewhere()
+                        && state.instances().keySet().stream()
+                                .filter(id -> !id.equals(leader.instance()))
+                                .allMatch(id -> seen.node(id)
+                                        .word()
+                                        .filter(word -> record.get().isBefore(word.accepted())
+                                                && !word.postgres().mayBeWritable())
+                                        .isPresent()));
+    }
+
+    /** Whether a synchronous standby of that candidate has followed it to its timeline, and may have acknowledged commits that the leader lacks. */
+    private boolean mayHaveCommittedElsewhere() {
+        return standbys.record().stream()
+                .flatMap(stored -> stored.record().current().standbys().stream())
+                .filter(id -> !id.equals(leader.instance()))
+                .flatMap(id -> seen.node(id).postgres().flatMap(PostgresReport::timeline).stream())
+                .anyMatch(timeline -> timeline.compareTo(leader.timeline()) > 0);
     }
 
     /** The promotion of a standby cluster was aborted before etcd recorded it. No synchronous set exists to detach, so only this leader can be tried. */
