@@ -89,6 +89,12 @@ final class DeciderMutants {
                         Invariant.REPLAY_IS_LIVE_STATE,
                         alwaysReturn("cluster.DecisionImport#imported", NONE)),
                 mutant(
+                        "old-primary-confirmed-after-a-successor",
+                        "the old primary leads again although standbys have followed the candidate that was given up",
+                        Exposure.kept("unrecorded-successor-has-committed"),
+                        Invariant.LOSS_WITHIN_RPO,
+                        alwaysReturn("failover.Revocation#mayHaveCommittedElsewhere", Constants.FALSE)),
+                mutant(
                         "import-reopens-a-failover",
                         "an agent's start of a failover takes effect although the journal has completed it",
                         Exposure.kept("import-repeats-a-completed-failover"),

@@ -265,12 +265,6 @@ final class QuorumMutants {
                                 "protocol.spec.InstanceSpec#mayLead",
                                 TRUE)),
                 mutant(
-                        "old-primary-confirmed-after-a-successor",
-                        "the old primary leads again although standbys have followed the candidate that was given up",
-                        kept("unrecorded-successor-has-committed"),
-                        Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("failover.Revocation#mayHaveCommittedElsewhere", FALSE)),
-                mutant(
                         "no-witness-asked",
                         "a primary that the orchestrator cannot reach is replaced although standbys receive its WAL",
                         strike(1, 10, 30, new Fault.CutFromOrchestrators(Target.LEADER)),
