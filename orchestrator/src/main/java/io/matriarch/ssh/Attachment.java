@@ -42,6 +42,8 @@ record Attachment(
 
     private static final Duration POLL = Duration.ofMillis(50);
 
+    private static final Duration BETWEEN_PROCESS_CHECKS = Duration.ofSeconds(1);
+
     /** Less than a supervisor waits for progress. */
     private static final Duration STANDBYS_FIRST = Duration.ofSeconds(90);
 
@@ -235,6 +237,7 @@ record Attachment(
     private Greeting greet(Survey survey, String socket, Duration listening, Duration answering)
             throws SshFailure, InterruptedException {
         var began = ticker.nanos();
+        var checked = began;
         while (true) {
             var left = listening.minusNanos(ticker.nanos() - began);
             switch (open(survey, socket)) {
@@ -245,9 +248,20 @@ record Attachment(
                     if (left.compareTo(POLL) < 0) {
                         return new Greeting.Refused(why);
                     }
+                    if (ticker.nanos() - checked >= BETWEEN_PROCESS_CHECKS.toNanos()) {
+                        requireAgentProcess();
+                        checked = ticker.nanos();
+                    }
                     pause();
                 }
             }
+        }
+    }
+
+    /** The next attempt starts another agent, which a primary cannot wait long for. */
+    private void requireAgentProcess() throws SshFailure {
+        if (host.survey().agent().isEmpty()) {
+            throw new SshFailure(Reach.AGENT_UNREACHABLE, "the agent exited before it answered");
         }
     }
 

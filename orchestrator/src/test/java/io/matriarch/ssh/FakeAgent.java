@@ -12,7 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -35,6 +37,10 @@ public final class FakeAgent {
         var address = UnixDomainSocketAddress.of(config.resolveSibling("agent.sock"));
         if (Files.exists(config.resolveSibling("fail-at-start"))) {
             System.err.println("no heart to go on");
+            System.exit(3);
+        }
+        if (Files.exists(config.resolveSibling("fail-late"))) {
+            LockSupport.parkNanos(Duration.ofSeconds(4).toNanos());
             System.exit(3);
         }
         if (args.length > 3) {

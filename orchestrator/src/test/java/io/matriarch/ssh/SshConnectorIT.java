@@ -357,6 +357,22 @@ class SshConnectorIT {
     }
 
     @Test
+    void stopsWaitingForAStartingAgentWhenItExits() throws IOException {
+        var heard = open(FIRST);
+        var first = heard.attached().processId();
+        signal("KILL", first);
+        heard.lost();
+        Files.createFile(agentFile(FIRST, "fail-late"));
+        open(FIRST);
+        Eventually.asserting(LIMIT, () -> {
+            assertThat(agentFile(FIRST, "agent.pid")).content().isNotBlank().doesNotContain(first + "");
+            assertThat(agentFile(FIRST, "agent.sock")).doesNotExist();
+        });
+
+        assertThat(open(FIRST).lost().why()).isEqualTo("the agent exited before it answered");
+    }
+
+    @Test
     void replacesAnAgentOfAnotherBuild() throws IOException {
         var process = open(FIRST).attached().processId();
         try (var newer = connector("two")) {

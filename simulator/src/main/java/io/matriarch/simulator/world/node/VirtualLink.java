@@ -23,6 +23,7 @@ final class VirtualLink implements Link, Dial.Caller {
     private static final Duration START_PATIENCE = Duration.ofSeconds(30);
     private static final Duration HELLO_PATIENCE = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration BETWEEN_PROCESS_CHECKS = Duration.ofSeconds(1);
     private static final long START_POLL_NANOS = Duration.ofMillis(100).toNanos();
 
     /** One attempt to be answered by an agent. */
@@ -33,6 +34,7 @@ final class VirtualLink implements Link, Dial.Caller {
         private Optional<VirtualAgent> agent = Optional.empty();
         private Optional<VirtualAgent.Channel> channel = Optional.empty();
         private Optional<Ticket> patience = Optional.empty();
+        private long checkedNanos = way.time().nowNanos();
         private boolean welcomed;
         private boolean ended;
 
@@ -50,7 +52,8 @@ final class VirtualLink implements Link, Dial.Caller {
             there().atNode(() -> {
                 var listener = there().node().process().filter(VirtualAgent::isListening);
                 if (listener.isEmpty()) {
-                    there().atOrchestrator(this::notOpened);
+                    var hasProcess = there().node().process().isPresent();
+                    there().atOrchestrator(() -> notOpened(hasProcess));
                     return;
                 }
                 var opened = listener.get().connect(this);
@@ -60,19 +63,26 @@ final class VirtualLink implements Link, Dial.Caller {
             });
         }
 
-        private void notOpened() {
+        private void notOpened(boolean hasProcess) {
             if (ended || over) {
                 return;
             }
             if (listenUntilNanos - way.time().nowNanos() < POLL.toNanos()) {
                 giveUp("its socket is not listening");
-            } else {
-                way.time().after(POLL, () -> {
-                    if (!over) {
-                        knock();
-                    }
-                });
+                return;
             }
+            if (way.time().nowNanos() - checkedNanos >= BETWEEN_PROCESS_CHECKS.toNanos()) {
+                checkedNanos = way.time().nowNanos();
+                if (!hasProcess) {
+                    lose(Reach.AGENT_UNREACHABLE, "the agent exited before it answered");
+                    return;
+                }
+            }
+            way.time().after(POLL, () -> {
+                if (!over) {
+                    knock();
+                }
+            });
         }
 
         private void opened() {
