@@ -106,11 +106,12 @@ final class CopyIsolationIT {
             var file = home.directory().resolve("pgbackrest/pgbackrest.conf");
             Files.writeString(file, Files.readString(file).replace("[global]", "[global]\nrepo2-path=" + file));
 
-            var latest = Restoration.to(new RecoveryTarget.EndOfWal());
-            assertThat(new Backrest(home, Herd.account(), Ticker.system())
-                            .restore(source.settings(), new OperationId("first"), latest, _ -> {}))
-                    .asString()
-                    .contains("cannot read repo2, which may have later WAL");
+            for (var target : List.of(new RecoveryTarget.EndOfWal(), new RecoveryTarget.Transaction(4711))) {
+                assertThat(new Backrest(home, Herd.account(), Ticker.system())
+                                .restore(source.settings(), new OperationId("first"), Restoration.to(target), _ -> {}))
+                        .asString()
+                        .contains("cannot read repo2, which may have later WAL");
+            }
         }
     }
 

@@ -49,6 +49,10 @@ public record RestorePlan(InstanceId host, String repository, SystemArchive.Stor
     }
 
     public boolean isInFormerRepository() {
+        return isFormer(repository);
+    }
+
+    static boolean isFormer(String repository) {
         return repository.startsWith("former-");
     }
 

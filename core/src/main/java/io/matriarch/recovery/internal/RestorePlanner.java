@@ -3,7 +3,6 @@ package io.matriarch.recovery.internal;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.backup.SystemArchive;
@@ -164,8 +163,7 @@ public record RestorePlanner(
     /** The preferred one first. Unless the operator names a backup or a timeline, "the latest" never means an earlier timeline or repository. */
     private List<Timeline> timelines(RestorePlan own, Restoration asked) {
         var meant = log.periods().isEmpty()
-                ? new TargetTimelines(
-                        own.archive(), log, archivesOf(own.archive().system()))
+                ? new TargetTimelines(own.archive(), log, witnessesFor(own.archive()))
                 : new TargetTimelines(own.archive(), own.isOfOtherSite() ? TimelineLog.NONE : log);
         var isNamed = asked.backup().isPresent();
         if (asked.timeline().isPresent()) {
@@ -197,13 +195,18 @@ public record RestorePlanner(
         };
     }
 
-    /** A repository that was unreachable since a failover has only the timeline that was abandoned. */
-    private List<SystemArchive> archivesOf(SystemIdentifier system) {
-        return catalogs.values().stream()
+    /**
+     * A repository that was unreachable since a failover has only the timeline that was abandoned. One that is no longer declared may have the
+     * timelines of an earlier copy.
+     */
+    private List<SystemArchive> witnessesFor(SystemArchive own) {
+        var declared = catalogs.values().stream()
                 .flatMap(catalog -> catalog.repositories().stream())
+                .filter(repository -> !RestorePlan.isFormer(repository.name()))
                 .flatMap(repository -> repository.archives().stream())
-                .filter(archive -> archive.system().equals(system))
+                .filter(archive -> archive.system().equals(own.system()))
                 .toList();
+        return declared.isEmpty() ? List.of(own) : declared;
     }
 
     /** The newest backup, unless it may have ended just after the target. */

@@ -39,6 +39,7 @@ final class RestorePlannerTest {
             new ArrayList<>(List.of(run(1, 10, 29, 10, 29), run(2, 15, 39, 33, 57), run(3, 40, 49, 62, 70)));
     private final List<SystemArchive> earlier = new ArrayList<>();
     private final List<SystemArchive> inSecondRepository = new ArrayList<>();
+    private String secondName = "repo2";
     private TimelineLog log = LOG;
     private String repositoryName = "repo1";
     private final List<SystemArchive.Fork> forks = new ArrayList<>(List.of(fork(2, 1, 15), fork(3, 2, 40)));
@@ -185,6 +186,22 @@ final class RestorePlannerTest {
     }
 
     @Test
+    void withoutAJournalTheFormerRepositoryOfAnEarlierCopyIsNotFollowed() {
+        log = TimelineLog.NONE;
+        secondName = "former-1";
+        inSecondRepository.add(new SystemArchive(
+                OURS,
+                15,
+                SEGMENT,
+                List.of(backup(80, 4, 46, false)),
+                List.of(fork(2, 1, 15), fork(3, 2, 40), fork(4, 3, 45)),
+                List.of(run(4, 45, 60, 75, 90))));
+
+        assertThat(Stream.of(new RecoveryTarget.EndOfWal(), new RecoveryTarget.Transaction(4711)))
+                .allSatisfy(target -> assertThat(plan(Restoration.to(target))).isEqualTo("40 on 3, 10 on 3"));
+    }
+
+    @Test
     void aHistoryFileThatTheArchivedWalContradictsIsNotFollowed() {
         wal.set(1, run(2, 15, 45, 33, 59));
         forks.set(1, fork(3, 2, 44));
@@ -273,7 +290,7 @@ final class RestorePlannerTest {
                 repositoryName,
                 Stream.concat(earlier.stream(), Stream.of(archive())).toList(),
                 Optional.empty());
-        var second = new Catalog.Repository("repo2", inSecondRepository, Optional.empty());
+        var second = new Catalog.Repository(secondName, inSecondRepository, Optional.empty());
         return new RestorePlanner(
                 new TreeMap<>(Map.of(
                         Scene.instance(1),

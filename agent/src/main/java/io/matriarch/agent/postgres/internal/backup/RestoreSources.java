@@ -55,9 +55,7 @@ public record RestoreSources(Repositories repositories, DataInspection inspectio
                 .toList());
         var catalogs = new LinkedHashMap<InstanceId, Catalog>();
         var catalog = repositories.read(among, Optional.of(restoration), TIMEOUT);
-        if (data.isEmpty()
-                && restoration.target() instanceof RecoveryTarget.EndOfWal
-                && restoration.backup().isEmpty()) {
+        if (data.isEmpty() && dependsOnAllRepositories(restoration)) {
             requireReadable(catalog);
         }
         catalogs.put(self, catalog);
@@ -72,6 +70,13 @@ public record RestoreSources(Repositories repositories, DataInspection inspectio
                                 .map(one -> new Source(one, plan)))
                         .toList();
         };
+    }
+
+    /** Any of them may have the latest WAL, and only a time says by itself which timeline it means. */
+    private static boolean dependsOnAllRepositories(Restoration asked) {
+        return asked.backup().isEmpty()
+                && (asked.target() instanceof RecoveryTarget.EndOfWal
+                        || (asked.timeline().isEmpty() && !(asked.target() instanceof RecoveryTarget.Moment)));
     }
 
     /** For a new cluster, which has no plan that could warn of it. */
