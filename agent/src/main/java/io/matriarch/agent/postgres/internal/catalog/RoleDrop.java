@@ -49,9 +49,11 @@ final class RoleDrop {
                     RAISE 'a restrictive policy on %% would no longer limit its functions and views; reassign or drop them first', restricted;
                 END IF;
                 FOR used IN SELECT nspname FROM pg_namespace n WHERE NOT former.rolsuper AND has_schema_privilege(former.oid, n.oid, 'USAGE')
-                    AND EXISTS (SELECT FROM pg_class c LEFT JOIN pg_constraint k ON k.contype = 'f' AND c.oid IN (k.conrelid, k.confrelid)
-                        LEFT JOIN pg_operator o ON o.oid = ANY (k.conpfeqop || k.conppeqop || k.conffeqop) AND o.oprnamespace <> 'pg_catalog'::regnamespace
-                        WHERE n.oid IN (relnamespace, o.oprnamespace) AND relowner = former.oid AND relpersistence <> 't') LOOP
+                    AND n.oid IN (SELECT relnamespace FROM pg_class WHERE relowner = former.oid AND relpersistence <> 't'
+                        UNION SELECT o.oprnamespace FROM pg_constraint k
+                        CROSS JOIN unnest(ARRAY[k.conrelid, k.confrelid]) side JOIN pg_class c ON c.oid = side
+                        CROSS JOIN unnest(k.conpfeqop || k.conppeqop || k.conffeqop) comparison JOIN pg_operator o ON o.oid = comparison
+                        WHERE k.contype = 'f' AND relowner = former.oid AND relpersistence <> 't' AND o.oprnamespace <> 'pg_catalog'::regnamespace) LOOP
                     EXECUTE format('GRANT USAGE ON SCHEMA %%I TO %%I', used, %1$s);
                 END LOOP;
                 EXECUTE format('REASSIGN OWNED BY %%I TO %%I', %2$s, CASE WHEN former.rolsuper THEN current_user ELSE %1$s END);
