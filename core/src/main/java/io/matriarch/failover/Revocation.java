@@ -5,7 +5,6 @@ import io.matriarch.failover.LeaderCondition.Trouble;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.HostProbe;
-import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Suspicion;
@@ -36,6 +35,7 @@ final class Revocation implements FailoverRule {
     private final SynchronousStandbys standbys;
     private final WalTrust trust;
     private final SilentAgent agent;
+    private final AbortedSuccessor successor;
 
     Revocation(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
         this.state = state;
@@ -44,6 +44,7 @@ final class Revocation implements FailoverRule {
         this.timings = timings;
         this.now = now;
         this.agent = new SilentAgent(state, leader, seen, timings, now);
+        this.successor = new AbortedSuccessor(state, leader, seen);
         this.trust = new WalTrust(state, seen);
         this.standbys = new SynchronousStandbys(state, leader, seen, timings, now);
     }
@@ -64,7 +65,7 @@ final class Revocation implements FailoverRule {
                     : refuse(evidence);
         }
         if (isRevocable()) {
-            return wasStoppedInVain() && isUnchallenged()
+            return wasStoppedInVain() && successor.isRuledOut()
                     ? leadAgain("the previous failover attempt was aborted", evidence)
                     : revoke("PostgreSQL on the primary stopped", said(stopped).evidence());
         }
@@ -83,7 +84,7 @@ final class Revocation implements FailoverRule {
             }
         }
         if (!leader.epoch().equals(state.epoch())) {
-            return isUnchallenged()
+            return successor.isRuledOut()
                     ? leadAgain("no standby can be promoted: " + standbys.arithmetic(), evidence)
                     : refuse(evidence);
         }
@@ -120,32 +121,6 @@ final class Revocation implements FailoverRule {
                 && state.suspicion()
                         .filter(s -> s.isLastTried(leader.instance()))
                         .isEmpty();
-    }
-
-    /**
-     * Whether nobody else can be about to lead. A candidate that has taken the key may be promoted at any time, however long it says that it
-     * is not, and acknowledge by its own record; until it and all others have accepted a later epoch.
-     */
-    private boolean isUnchallenged() {
-        var record = standbys.record().map(stored -> stored.record().epoch());
-        return record.filter(leader.epoch()::isBefore).isEmpty()
-                || (!mayHaveCommittedElsewhere()
-                        && state.instances().keySet().stream()
-                                .filter(id -> !id.equals(leader.instance()))
-                                .allMatch(id -> seen.node(id)
-                                        .word()
-                                        .filter(word -> record.get().isBefore(word.accepted())
-                                                && !word.postgres().mayBeWritable())
-                                        .isPresent()));
-    }
-
-    /** Whether a synchronous standby of that candidate has followed it to its timeline, and may have acknowledged commits that the leader lacks. */
-    private boolean mayHaveCommittedElsewhere() {
-        return standbys.record().stream()
-                .flatMap(stored -> stored.record().current().standbys().stream())
-                .filter(id -> !id.equals(leader.instance()))
-                .flatMap(id -> seen.node(id).postgres().flatMap(PostgresReport::timeline).stream())
-                .anyMatch(timeline -> timeline.compareTo(leader.timeline()) > 0);
     }
 
     /** The promotion of a standby cluster was aborted before etcd recorded it. No synchronous set exists to detach, so only this leader can be tried. */
@@ -190,7 +165,7 @@ final class Revocation implements FailoverRule {
                     said.evidence());
         }
         if ((wasStoppedInVain() || wasNeverPromoted())
-                && isUnchallenged()
+                && successor.isRuledOut()
                 && seen.node(leader.instance()).isRunningStandby()) {
             return leadAgain(
                     "the previous failover attempt was aborted and left it running as a standby", said.evidence());
@@ -322,9 +297,13 @@ final class Revocation implements FailoverRule {
     }
 
     private Assessment refuse(List<Evidence> evidence) {
+        var remedy = successor.mayHaveCommitted()
+                ? ". The candidate of an aborted promotion may have commits that %s lacks. If it does not take over, promote the most advanced member with `matriarch failover %s --force`"
+                        .formatted(leader.instance(), state.name())
+                : standbys.remedy();
         return new Assessment.Refuse(
                 "too-few-pledges",
-                "no standby is eligible for promotion: " + standbys.arithmetic() + standbys.remedy(),
+                "no standby is eligible for promotion: " + standbys.arithmetic() + remedy,
                 evidence,
                 List.of());
     }

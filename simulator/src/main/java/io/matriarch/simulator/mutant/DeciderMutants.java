@@ -93,7 +93,7 @@ final class DeciderMutants {
                         "the old primary leads again although standbys have followed the candidate that was given up",
                         Exposure.kept("unrecorded-successor-has-committed"),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("failover.Revocation#mayHaveCommittedElsewhere", Constants.FALSE)),
+                        alwaysReturn("failover.AbortedSuccessor#mayHaveCommitted", Constants.FALSE)),
                 mutant(
                         "import-reopens-a-failover",
                         "an agent's start of a failover takes effect although the journal has completed it",

@@ -1,0 +1,87 @@
+package io.matriarch.failover;
+
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Timeline;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Quorum mode: a candidate that has acquired the leader key, and whose promotion the journal does not have. */
+record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen) {
+
+    /**
+     * Whether the old primary may be confirmed. A candidate that has acquired the key can be promoted at any time, however long it says that it
+     * is not, until it and all others have accepted a later epoch. Only etcd knows whether there is one.
+     */
+    boolean isRuledOut() {
+        if (seen.key() instanceof LeaderKey.Unknown) {
+            return false;
+        }
+        return !leader.epoch().isBefore(epoch())
+                || (!mayHaveCommitted() && others().allMatch(this::hasAcceptedLaterEpoch));
+    }
+
+    private boolean hasAcceptedLaterEpoch(InstanceId member) {
+        return seen.node(member)
+                .word()
+                .filter(report -> epoch().isBefore(report.accepted())
+                        && !report.postgres().mayBeWritable())
+                .isPresent();
+    }
+
+    /** Whether it may have acknowledged commits that the old primary lacks. An unknown timeline may be a later one. */
+    boolean mayHaveCommitted() {
+        var set = synchronousSet();
+        // Nobody is in its own set.
+        var candidates = others().filter(id -> !set.contains(id))
+                .filter(id -> state.instance(id).orElseThrow().spec().mayLead() || isOnLaterTimeline(id))
+                .toList();
+        if (!leader.epoch().isBefore(epoch()) || (candidates.isEmpty() && !set.contains(leader.instance()))) {
+            return false;
+        }
+        var standbys = others().filter(set::contains).toList();
+        return standbys.stream().anyMatch(this::isOnLaterTimeline)
+                || candidates.stream()
+                        .filter(id -> timeline(id).isEmpty() || isOnLaterTimeline(id))
+                        .anyMatch(candidate -> set.isEmpty()
+                                || !standbys.stream().allMatch(standby -> hasReportedSince(standby, candidate)));
+    }
+
+    private Set<InstanceId> synchronousSet() {
+        return seen.standbysOf(epoch())
+                .map(stored -> Set.copyOf(stored.record().current().standbys()))
+                .orElse(Set.of());
+    }
+
+    /** A timeline from before the candidate stopped may not show its last commit yet. */
+    private boolean hasReportedSince(InstanceId standby, InstanceId candidate) {
+        return timeline(standby).isPresent()
+                && seen.node(candidate)
+                        .stoppedSince()
+                        .map(seen.node(standby)::reportedAfter)
+                        .orElse(true);
+    }
+
+    private Epoch epoch() {
+        return seen.recordedEpoch();
+    }
+
+    private Stream<InstanceId> others() {
+        return state.instances().keySet().stream().filter(id -> !id.equals(leader.instance()));
+    }
+
+    private Optional<Timeline> timeline(InstanceId member) {
+        return seen.node(member).postgres().flatMap(PostgresReport::timeline);
+    }
+
+    private boolean isOnLaterTimeline(InstanceId member) {
+        return timeline(member)
+                .filter(own -> own.compareTo(leader.timeline()) > 0)
+                .isPresent();
+    }
+}
