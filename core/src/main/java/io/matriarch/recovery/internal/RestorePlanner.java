@@ -162,10 +162,14 @@ public record RestorePlanner(
 
     /** The preferred one first. Unless the operator names a backup or a timeline, "the latest" never means an earlier timeline or repository. */
     private List<Timeline> timelines(RestorePlan own, Restoration asked) {
-        var meant = log.periods().isEmpty()
-                ? new TargetTimelines(own.archive(), log, witnessesFor(own.archive()))
-                : new TargetTimelines(own.archive(), own.isOfOtherSite() ? TimelineLog.NONE : log);
         var isNamed = asked.backup().isPresent();
+        var declared = log.periods().isEmpty() ? declaredArchivesLike(own.archive()) : List.<SystemArchive>of();
+        if (own.isInFormerRepository() && !declared.isEmpty() && !isNamed) {
+            return List.of();
+        }
+        var meant = declared.isEmpty() || own.isInFormerRepository()
+                ? new TargetTimelines(own.archive(), own.isOfOtherSite() ? TimelineLog.NONE : log)
+                : new TargetTimelines(own.archive(), log, declared);
         if (asked.timeline().isPresent()) {
             return asked
                     .timeline()
@@ -199,14 +203,13 @@ public record RestorePlanner(
      * A repository that was unreachable since a failover has only the timeline that was abandoned. One that is no longer declared may have the
      * timelines of an earlier copy.
      */
-    private List<SystemArchive> witnessesFor(SystemArchive own) {
-        var declared = catalogs.values().stream()
+    private List<SystemArchive> declaredArchivesLike(SystemArchive own) {
+        return catalogs.values().stream()
                 .flatMap(catalog -> catalog.repositories().stream())
                 .filter(repository -> !RestorePlan.isFormer(repository.name()))
                 .flatMap(repository -> repository.archives().stream())
                 .filter(archive -> archive.system().equals(own.system()))
                 .toList();
-        return declared.isEmpty() ? List.of(own) : declared;
     }
 
     /** The newest backup, unless it may have ended just after the target. */

@@ -199,6 +199,7 @@ final class RestorePlannerTest {
 
         assertThat(Stream.of(new RecoveryTarget.EndOfWal(), new RecoveryTarget.Transaction(4711)))
                 .allSatisfy(target -> assertThat(plan(Restoration.to(target))).isEqualTo("40 on 3, 10 on 3"));
+        assertThat(plan(Restoration.to(new RecoveryTarget.Moment(minute(85))))).doesNotContain("80 on");
     }
 
     @Test
