@@ -22,8 +22,8 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
         if (seen.key() instanceof LeaderKey.Unknown) {
             return false;
         }
-        return !leader.epoch().isBefore(epoch())
-                || (!mayHaveCommitted() && others().allMatch(this::hasAcceptedLaterEpoch));
+        return !mayHaveCommitted()
+                && (!leader.epoch().isBefore(epoch()) || others().allMatch(this::hasAcceptedLaterEpoch));
     }
 
     private boolean hasAcceptedLaterEpoch(InstanceId member) {
@@ -36,20 +36,34 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
 
     /** Whether it may have acknowledged commits that the old primary lacks. An unknown timeline may be a later one. */
     boolean mayHaveCommitted() {
-        var set = synchronousSet();
-        // Nobody is in its own set.
-        var candidates = others().filter(id -> !set.contains(id))
-                .filter(id -> state.instance(id).orElseThrow().spec().mayLead() || isOnLaterTimeline(id))
-                .toList();
-        if (!leader.epoch().isBefore(epoch()) || (candidates.isEmpty() && !set.contains(leader.instance()))) {
+        if (lastHolder().equals(Optional.of(leader.instance().value()))
+                && leader.epoch().isBefore(epoch())) {
+            // It was confirmed under this rule, and nobody has had the key since.
             return false;
         }
+        // One of two has followed the other, whatever etcd remembers. An emptied etcd cannot say who needed a standby.
+        var promoted = others().filter(this::isOnLaterTimeline).count();
+        if (promoted > (epoch().isBefore(leader.epoch()) ? 0 : 1)) {
+            return true;
+        }
+        if (!leader.epoch().isBefore(epoch())) {
+            return false;
+        }
+        var set = synchronousSet();
         var standbys = others().filter(set::contains).toList();
         return standbys.stream().anyMatch(this::isOnLaterTimeline)
-                || candidates.stream()
+                || others().filter(id -> lastHolder().map(id.value()::equals).orElse(!set.contains(id)))
                         .filter(id -> timeline(id).isEmpty() || isOnLaterTimeline(id))
                         .anyMatch(candidate -> set.isEmpty()
                                 || !standbys.stream().allMatch(standby -> hasReportedSince(standby, candidate)));
+    }
+
+    private Optional<String> lastHolder() {
+        return switch (seen.key()) {
+            case LeaderKey.Held held -> Optional.of(held.holder());
+            case LeaderKey.Absent absent -> absent.lastHolder();
+            case LeaderKey.Unknown _ -> Optional.empty();
+        };
     }
 
     private Set<InstanceId> synchronousSet() {
@@ -64,7 +78,7 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
                 && seen.node(candidate)
                         .stoppedSince()
                         .map(seen.node(standby)::reportedAfter)
-                        .orElse(true);
+                        .orElseGet(seen.node(candidate)::isRunningStandby);
     }
 
     private Epoch epoch() {
@@ -80,8 +94,9 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
     }
 
     private boolean isOnLaterTimeline(InstanceId member) {
-        return timeline(member)
-                .filter(own -> own.compareTo(leader.timeline()) > 0)
-                .isPresent();
+        return !seen.node(member).isOfAnotherSystem(state)
+                && timeline(member)
+                        .filter(own -> own.compareTo(leader.timeline()) > 0)
+                        .isPresent();
     }
 }

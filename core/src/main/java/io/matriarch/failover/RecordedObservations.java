@@ -60,7 +60,8 @@ public final class RecordedObservations {
                         free.affirmedAt(),
                         record,
                         writtenAt,
-                        key.ahead());
+                        key.ahead(),
+                        free.lastHolder());
             case LeaderKey.Unknown(var why) ->
                 new Observed.Key(since, Optional.of(why), none, Epoch.NONE, 0, 0, record, writtenAt, none);
         };
@@ -146,7 +147,8 @@ public final class RecordedObservations {
                         standbys,
                         key.affirmedAt(),
                         key.lagRecordedBy())
-                : new LeaderKey.Absent(key.epoch(), key.revision(), standbys, key.affirmedAt(), key.lagRecordedBy());
+                : new LeaderKey.Absent(
+                        key.epoch(), key.revision(), standbys, key.affirmedAt(), key.lagRecordedBy(), key.lastHolder());
     }
 
     private static NodeView restore(Observed.Node node, SortedMap<InstanceId, ClientsReport> clients) {

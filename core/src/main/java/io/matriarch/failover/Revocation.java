@@ -298,7 +298,7 @@ final class Revocation implements FailoverRule {
 
     private Assessment refuse(List<Evidence> evidence) {
         var remedy = successor.mayHaveCommitted()
-                ? ". The candidate of an aborted promotion may have commits that %s lacks. If it does not take over, promote the most advanced member with `matriarch failover %s --force`"
+                ? ". The candidate of an aborted promotion may have commits that %s lacks. If it does not take over, `matriarch failover %s --force` promotes the best running standby, and accepts the loss of what that lacks"
                         .formatted(leader.instance(), state.name())
                 : standbys.remedy();
         return new Assessment.Refuse(

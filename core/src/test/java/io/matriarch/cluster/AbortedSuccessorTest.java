@@ -55,6 +55,19 @@ class AbortedSuccessorTest {
     }
 
     @Test
+    void theTimelinesCountAfterEtcdAndTheOrchestratorHaveForgottenTheEpoch() {
+        assertRefuses(promoted(FIRST_AND_THIRD)
+                .anotherOrchestratorStarts()
+                .after(Duration.ofMinutes(1))
+                .etcdIsEmptied()
+                .attached(1)
+                .attached(3)
+                .standbyAt(3, END)
+                .onTimeline(3, 2)
+                .stopped(1, END));
+    }
+
+    @Test
     void aStandbyWithoutACurrentTimelineMayHaveFollowed() {
         assertRefuses(promoted(FIRST_AND_THIRD).standbyAt(3, END).onUnknownTimeline(3));
         assertRefuses(promoted(FIRST_AND_THIRD));
@@ -68,7 +81,7 @@ class AbortedSuccessorTest {
     @Test
     void theOldPrimaryIsTriedAgainAfterItHasAcquiredTheKeyItself() {
         var own = StandbyRecord.settled(new Epoch(3), StandbySet.of(List.of(instance(2), instance(3))));
-        var scene = aborted(promoted(FIRST_AND_THIRD).recorded(1, own, 9).leaseRunsOut(), 4);
+        var scene = aborted(promoted(FIRST_AND_THIRD).recorded(1, own, 9).leaseRunsOutFor(1), 4);
 
         assertConfirmsTheOldPrimary(
                 scene.stopped(2, END).onTimeline(2, 2).standbyAt(3, END).stopped(1, END));
@@ -78,7 +91,7 @@ class AbortedSuccessorTest {
     private static Scene promoted(StandbySet set) {
         var scene = aborted(aQuorumCluster(), 2)
                 .recorded(2, StandbyRecord.settled(new Epoch(2), set), 8)
-                .leaseRunsOut();
+                .leaseRunsOutFor(2);
         return aborted(scene, 3)
                 .standbyAt(3, END)
                 .after(Duration.ofMillis(100))

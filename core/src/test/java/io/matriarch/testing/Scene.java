@@ -305,6 +305,14 @@ public final class Scene {
         return this;
     }
 
+    /** The key is free, and that instance held it last. */
+    public Scene leaseRunsOutFor(int seq) {
+        var last = Optional.of(instance(seq).value());
+        seen = seen.keySeen(
+                new LeaderKey.Absent(seen.recordedEpoch(), 8, seen.key().standbys(), 0, Optional.empty(), last), now);
+        return this;
+    }
+
     /** Somebody deletes what etcd has of the standbys. */
     public Scene recordIsDeleted() {
         seen = seen.keySeen(new LeaderKey.Absent(state.epoch(), 8), now);

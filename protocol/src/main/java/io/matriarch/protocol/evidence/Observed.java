@@ -44,6 +44,7 @@ public record Observed(Instant since, Key key, Epoch recordedEpoch, List<Node> n
      * @param holder absent if the key was free
      * @param standbysRevision at which {@code standbys} was written
      * @param lagRecordedBy the primary that had recorded that its standbys may lag by more than {@code pg_rpo}
+     * @param lastHolder who had acquired {@code epoch}, if the key was free
      */
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
     public record Key(
@@ -55,7 +56,33 @@ public record Observed(Instant since, Key key, Epoch recordedEpoch, List<Node> n
             long affirmedAt,
             Optional<StandbyRecord> standbys,
             Optional<Long> standbysRevision,
-            Optional<String> lagRecordedBy) {}
+            Optional<String> lagRecordedBy,
+            Optional<String> lastHolder) {
+
+        /** Without the last holder of a free key. */
+        public Key(
+                Instant since,
+                Optional<String> error,
+                Optional<String> holder,
+                Epoch epoch,
+                long revision,
+                long affirmedAt,
+                Optional<StandbyRecord> standbys,
+                Optional<Long> standbysRevision,
+                Optional<String> lagRecordedBy) {
+            this(
+                    since,
+                    error,
+                    holder,
+                    epoch,
+                    revision,
+                    affirmedAt,
+                    standbys,
+                    standbysRevision,
+                    lagRecordedBy,
+                    Optional.empty());
+        }
+    }
 
     /**
      * One instance.
