@@ -41,6 +41,10 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
             // It was confirmed under this rule, and nobody has had the key since.
             return false;
         }
+        if (Confirmation.followsAbortedPromotion(state) && epoch().equals(leader.epoch())) {
+            // Nobody has had the key as a primary. The journal lacks the timelines that a standby cluster has followed.
+            return false;
+        }
         // One of two has followed the other, whatever etcd remembers. An emptied etcd cannot say who needed a standby.
         var promoted = others().filter(this::isOnLaterTimeline).count();
         if (promoted > (epoch().isBefore(leader.epoch()) ? 0 : 1)) {

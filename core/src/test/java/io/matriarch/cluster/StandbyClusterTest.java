@@ -194,6 +194,24 @@ class StandbyClusterTest {
         assertThat(((FailoverStarted) scene.recorded().getLast()).to()).isNotEqualTo(instance(1));
     }
 
+    @Test
+    void inQuorumModeItsLeaderIsTriedAgainAlthoughAllHaveFollowedTheUpstreamToALaterTimeline() {
+        var quorum = Scene.declaration().settings().withBounds(Duration.ofSeconds(30), 0);
+        var scene = aStandbyClusterOf(OUTSIDE, quorum);
+        var declared = Scene.declaration();
+        scene.commanded(new ClusterCommand.Apply(new ClusterSpec(declared.name(), quorum, declared.instances())));
+        var begun = (PromotionStarted) scene.recorded().getLast();
+        scene.happened(new FailoverAbandoned(begun.operation(), begun.epoch(), begun.leader(), "no etcd", scene.now()));
+
+        for (var round = 0; round < 2; round++) {
+            scene.after(Duration.ofSeconds(3));
+            List.of(1, 2, 3).forEach(seq -> scene.standbyAt(seq, "0/3000000").onTimeline(seq, 2));
+            scene.react();
+        }
+
+        assertThat(scene.state().change().map(change -> change.subject())).contains(instance(1));
+    }
+
     private static Scene promotingTheSecondInPlaceOfTheLeader() {
         var scene = aStandbyClusterOf(OUTSIDE).hostVanishes(1).commanded(declaredWithoutUpstream());
         scene.after(Duration.ofSeconds(30)).standbyAt(2, "0/3000000").standbyAt(3, "0/2000000");
