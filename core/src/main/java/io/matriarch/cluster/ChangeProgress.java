@@ -319,13 +319,16 @@ final class ChangeProgress {
         var leader = state.leader().orElseThrow();
         var isWell = switch (LeaderCondition.of(state, leader, seen, timings, now)) {
             case LeaderCondition.Well _, LeaderCondition.Working _ -> true;
-            case LeaderCondition.Stopped _, LeaderCondition.Unhealthy _, LeaderCondition.Unreachable _ -> false;
+            // A switchover from a full disk loses nothing, and the failover that would follow its abort might.
+            case LeaderCondition.Unhealthy unhealthy -> unhealthy.trouble() == LeaderCondition.Trouble.NO_ROOM;
+            case LeaderCondition.Stopped _, LeaderCondition.Unreachable _ -> false;
         };
         if (!isWell) {
             return abandon(change, "the primary is no longer healthy");
         }
         var checkpoint = seen.node(change.from()).word().flatMap(word -> word.outcomeOf(change.operation()));
-        if (checkpoint.isEmpty() || !drain(change).allowsStop()) {
+        var awaitsCheckpoint = checkpoint.isEmpty() && !drain(change).cannotCheckpoint();
+        if (awaitsCheckpoint || !drain(change).allowsStop()) {
             // The synchronous set does not change during a switchover.
             if (!SyncPolicy.of(state.settings()).equals(SyncPolicy.DEFAULT)
                     && seen.node(change.from())
@@ -336,14 +339,16 @@ final class ChangeProgress {
                 return abandon(change, "commits wait for a synchronous standby");
             }
         }
-        if (checkpoint.isEmpty()) {
+        if (awaitsCheckpoint) {
             return now.isBefore(deadline(change))
                     ? Reaction.none()
                     : abandon(
                             change,
                             "the primary did not complete a checkpoint within %d s".formatted(CHECKPOINT.toSeconds()));
         }
-        var failure = checkpoint.get().failure();
+        var failure = checkpoint
+                .flatMap(AgentReport.Outcome::failure)
+                .filter(_ -> !drain(change).fleesFault());
         if (failure.isPresent()) {
             return abandon(change, "the checkpoint on the primary failed: " + failure.get());
         }

@@ -49,8 +49,12 @@ final class Directives {
         }
         var drain = new Drain(context, work.operation(), id);
         return work.work() == ToAgent.Work.CHECKPOINT
-                ? drain.prewarming(successor(context.state())).isEmpty()
+                ? drain.prewarming(successor(context.state())).isEmpty() && !skipsCheckpoint(drain)
                 : work.work() != ToAgent.Work.RESTART || drain.allowsRestart();
+    }
+
+    private static boolean skipsCheckpoint(Drain drain) {
+        return drain.cannotCheckpoint() && !successor(drain.context().state()).equals(SitePair.LINK);
     }
 
     private static InstanceId successor(ClusterState state) {
@@ -75,11 +79,12 @@ final class Directives {
     private static Optional<DrainOrder> beforeSwitch(Drain drain) {
         var context = drain.context();
         var successor = successor(context.state());
-        if (context.seen()
-                .node(drain.instance())
-                .word()
-                .flatMap(report -> report.outcomeOf(drain.operation()))
-                .isEmpty()) {
+        if (!skipsCheckpoint(drain)
+                && context.seen()
+                        .node(drain.instance())
+                        .word()
+                        .flatMap(report -> report.outcomeOf(drain.operation()))
+                        .isEmpty()) {
             return drain.prewarming(successor);
         }
         return drain.order()

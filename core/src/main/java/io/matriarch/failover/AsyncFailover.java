@@ -90,6 +90,15 @@ final class AsyncFailover implements FailoverRule {
                     Need.FRESH_REPORTS);
         }
         if (!confirmation.isInCurrentEpoch()) {
+            if (Room.isSpent(seen.node(leader.instance()))
+                    && promoteBest(
+                                    evidence,
+                                    stopped.seenAt(),
+                                    "PostgreSQL on the primary stopped, and its disk is full")
+                            instanceof Assessment.Promote failover
+                    && !Room.isSpent(seen.node(failover.candidate()))) {
+                return failover;
+            }
             return confirmation.ofPrimary(evidence, complete, "it has more WAL than any eligible standby");
         }
         return new Assessment.RestartLeader("no standby has all of its WAL", evidence, complete.verdicts());

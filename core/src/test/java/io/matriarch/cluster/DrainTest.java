@@ -103,9 +103,22 @@ class DrainTest {
                 .withClients(1, BUSY);
 
         assertThat(order(1)).isEmpty();
-        assertThat(work(1)).contains(ToAgent.Work.CHECKPOINT);
+        assertThat(work(1)).isEmpty();
         assertThat(new Drain(context(), operation(), Scene.instance(1)).allowsStop())
                 .isTrue();
+        assertThat(scene.react().recorded()).last().isInstanceOf(SwitchoverPrepared.class);
+    }
+
+    @Test
+    void aFailedCheckpointAbortsOnlyASwitchoverFromAHealthyPrimary() {
+        var healthy = Scene.aCluster().commanded(SWITCHOVER);
+        healthy.workEnded(1, healthy.state().change().orElseThrow().operation(), Optional.of("no space left"))
+                .react();
+        scene.commanded(SWITCHOVER).workEnded(1, operation(), Optional.of("no space left"));
+        scene.withWalDisk(1, 0, Optional.of(AgentReport.Ailment.WAL_DISK_FULL)).react();
+
+        assertThat(healthy.recorded()).anyMatch(SwitchoverAbandoned.class::isInstance);
+        assertThat(last()).isInstanceOf(SwitchoverPrepared.class);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
@@ -93,5 +94,24 @@ class RoomTest {
                 .happened(new SwitchoverAbandoned(operation, new Epoch(2), "no checkpoint", scene.now()));
         scene.downAt(1, "0/3000500").withWalDisk(1, 0, FULL).react();
         assertThat(scene.recorded()).last().isInstanceOf(RevocationStarted.class);
+    }
+
+    @Test
+    void inAsyncModeItLeadsAgainOnlyIfAFailoverWouldLoseMoreThanPgRpo() {
+        assertThat(chosenAfterAnAbortAndACrashAt("0/3000600")).isNotEqualTo(instance(1));
+        assertThat(chosenAfterAnAbortAndACrashAt("0/9000000")).isEqualTo(instance(1));
+    }
+
+    private static InstanceId chosenAfterAnAbortAndACrashAt(String end) {
+        var scene = aCluster();
+        var operation = new OperationId("op-full");
+        scene.happened(new SwitchoverStarted(
+                        operation, new Epoch(2), instance(1), instance(2), List.of(), Optional.empty(), scene.now()))
+                .happened(new SwitchoverAbandoned(operation, new Epoch(2), "it has crashed", scene.now()));
+        scene.downAt(1, end).withWalDisk(1, 0, FULL).after(Duration.ofMillis(100));
+        for (var seq : List.of(2, 3)) {
+            scene.cutOffStandbyAt(seq, "0/3000500").withWalDisk(seq, 50 * GIB, Optional.empty());
+        }
+        return ((Assessment.Promote) scene.assessed()).candidate();
     }
 }

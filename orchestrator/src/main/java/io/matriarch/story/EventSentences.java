@@ -201,7 +201,7 @@ public final class EventSentences {
                                 e.to(),
                                 e.epoch(),
                                 e.reason().map(why -> ": " + why).orElse(""));
-            case SwitchoverPrepared e -> "%s completed a checkpoint and is being demoted".formatted(e.from());
+            case SwitchoverPrepared e -> "%s is being demoted".formatted(e.from());
             case SwitchoverLeaderStopped e -> "%s has stopped; its WAL ends at %s".formatted(e.from(), e.endOfWal());
             case SwitchoverCompleted e ->
                 "switchover completed: %s is the leader, epoch %s, timeline %s; %s"

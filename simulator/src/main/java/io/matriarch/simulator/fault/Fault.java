@@ -37,6 +37,9 @@ public sealed interface Fault {
     /** Hardly any room is left on the disk, and writes go on: PostgreSQL is well, and will not be for long. Lasts. */
     record DiskRunsFull(Target target) implements OnNodes {}
 
+    /** No file can be created: commits go on, but a checkpoint, a start and a promotion fail. The disk reports as full. Lasts. */
+    record InodesRunOut(Target target) implements OnNodes {}
+
     /** fsync does not return: commits hang, so do pledges. Lasts. */
     record FsyncStalled(Target target) implements OnNodes {}
 

@@ -21,6 +21,7 @@ public enum FaultKind {
             FaultArea.POSTGRES, Fault.PostmasterHung.class, 5, 35, draw -> new Fault.PostmasterHung(draw.target())),
     DISK_FULL(FaultArea.POSTGRES, Fault.DiskFull.class, 5, 35, draw -> new Fault.DiskFull(draw.target())),
     DISK_RUNS_FULL(FaultArea.POSTGRES, Fault.DiskRunsFull.class, 5, 35, draw -> new Fault.DiskRunsFull(draw.target())),
+    INODES_RUN_OUT(FaultArea.POSTGRES, Fault.InodesRunOut.class, 5, 60, draw -> new Fault.InodesRunOut(draw.target())),
     FSYNC_STALLED(FaultArea.POSTGRES, Fault.FsyncStalled.class, 5, 35, draw -> new Fault.FsyncStalled(draw.target())),
     CONNECTIONS_EXHAUSTED(
             FaultArea.POSTGRES,

@@ -359,6 +359,7 @@ public record Profile(
                 .filter(kind -> kind != FaultKind.ORCHESTRATOR_PAUSED
                         && kind != FaultKind.COMMAND
                         && kind != FaultKind.STEP_FAILS
+                        && kind != FaultKind.INODES_RUN_OUT
                         && !kind.isUnattended()
                         && !UNUSUAL.contains(kind)
                         && !ONLY_ALONE.contains(kind)

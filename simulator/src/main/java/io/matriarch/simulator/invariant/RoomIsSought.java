@@ -121,6 +121,8 @@ final class RoomIsSought implements Checker {
     }
 
     private static boolean isLackOfRoom(Trouble trouble) {
-        return trouble.fault() instanceof Fault.DiskRunsFull || trouble.fault() instanceof Fault.DiskFull;
+        return trouble.fault() instanceof Fault.DiskRunsFull
+                || trouble.fault() instanceof Fault.DiskFull
+                || trouble.fault() instanceof Fault.InodesRunOut;
     }
 }

@@ -53,7 +53,7 @@ public final class Feasibility {
             case REWIND_FAILS -> Optional.of("failures cannot be injected into the real pg_rewind");
             case PROMOTED_BY_HAND -> Optional.of("the live clients write to any server that accepts writes");
             case KILLED_UNDER_LOAD -> Optional.of("the write rate of the live clients is too low");
-            case DISK_RUNS_FULL ->
+            case DISK_RUNS_FULL, INODES_RUN_OUT ->
                 Optional.of("the disks of a live run are so small that they are always low on space");
             case CLOCK_RATE, CLOCK_STEPPED -> Optional.of("all hosts share this machine's clock");
             case NETWORK_SLOW -> Optional.of("delaying packets requires netem in the kernel");

@@ -161,6 +161,7 @@ final class LiveInjection {
                     Fault.PromotedByHand _,
                     Fault.LoginsBroken _,
                     Fault.DiskRunsFull _,
+                    Fault.InodesRunOut _,
                     Fault.ClockRate _ -> throw impossible(fault);
         };
     }

@@ -109,6 +109,7 @@ final class Scope {
                     Fault.StepFails _,
                     Fault.PromotedByHand _,
                     Fault.DiskRunsFull _,
+                    Fault.InodesRunOut _,
                     Fault.HostCrashed _,
                     Fault.PowerLost _,
                     Fault.DataLost _,

@@ -62,7 +62,7 @@ public enum UsualOutage {
                     PARAMETERS_CHANGED,
                     CLUSTER_PROMOTED -> Optional.of(AT_ONCE);
             case COMMAND, STEP_FAILS -> Optional.empty();
-            case DISK_FULL -> Optional.of(WITHOUT_ROOM);
+            case DISK_FULL, INODES_RUN_OUT -> Optional.of(WITHOUT_ROOM);
             case CUT_FROM_PEERS -> Optional.of(WITHOUT_STANDBYS);
             case VOLUME_SWAPPED -> Optional.of(WITHOUT_DATA);
             case HOST_CRASHED, POWER_LOST, DATA_LOST, WAL_DAMAGED, WAL_MISSING, WAL_EMPTIED, OLDER_COPY ->

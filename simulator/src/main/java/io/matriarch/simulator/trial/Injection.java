@@ -260,6 +260,7 @@ final class Injection {
                     node.fillDisk(full);
                 });
             case Fault.DiskRunsFull _ -> toggle("disk runs full " + node.place(), postgres::leaveLittleRoom);
+            case Fault.InodesRunOut _ -> toggle("inodes run out " + node.place(), postgres::useUpInodes);
             case Fault.FsyncStalled _ ->
                 toggle("fsync " + node.place(), stalled -> {
                     postgres.stallFsync(stalled);

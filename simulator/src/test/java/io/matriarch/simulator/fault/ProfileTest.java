@@ -33,6 +33,7 @@ class ProfileTest {
             FaultKind.KILLED_UNDER_LOAD,
             FaultKind.PROMOTED_BY_HAND,
             FaultKind.DISK_RUNS_FULL,
+            FaultKind.INODES_RUN_OUT,
             FaultKind.LEADER_KEY_DELETED,
             FaultKind.LEADER_KEY_OVERWRITTEN,
             FaultKind.KEYS_DELETED,

@@ -190,11 +190,15 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
         return context.state().suspicion().filter(_ -> context.state().isLedBy(instance));
     }
 
-    private boolean fleesFault() {
+    /** On a full disk a checkpoint can crash the server, and on a stalled one it does not end. */
+    public boolean cannotCheckpoint() {
+        return report().flatMap(AgentReport::ailment).filter(FAULTS::contains).isPresent();
+    }
+
+    /** Whether the server is left because something is wrong with it. */
+    public boolean fleesFault() {
         return (suspicion().isPresent() && report().isPresent())
-                || report().flatMap(AgentReport::ailment)
-                        .filter(FAULTS::contains)
-                        .isPresent()
+                || cannotCheckpoint()
                 || context.state()
                         .instance(instance)
                         .flatMap(member -> member.integrityOrNone().pageDamage())

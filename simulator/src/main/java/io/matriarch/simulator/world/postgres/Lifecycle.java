@@ -101,7 +101,7 @@ final class Lifecycle {
     private void launch(Role role, @Nullable Upstream leader, int killsBefore, Consumer<WorkResult> ended) {
         if (agent.kills != killsBefore) {
             ended.accept(AgentSide.failed("PostgreSQL was fenced during startup"));
-        } else if (agent.machine.diskIsFull()) {
+        } else if (agent.machine.cannotCreateFiles()) {
             ended.accept(AgentSide.failed("PostgreSQL exited with code 1: FATAL:  could not write lock file"
                     + " \"postmaster.pid\": No space left on device"));
         } else {

@@ -32,6 +32,7 @@ final class Machine {
     private boolean stalled;
     private boolean fsyncStalled;
     private boolean diskFull;
+    private boolean lacksInodes;
     private boolean littleRoom;
     private long stalledSinceNanos;
     private long stalledNanos;
@@ -84,6 +85,14 @@ final class Machine {
 
     boolean diskIsFull() {
         return diskFull;
+    }
+
+    boolean cannotCreateFiles() {
+        return diskFull || lacksInodes;
+    }
+
+    void useUpInodes(boolean on) {
+        lacksInodes = on;
     }
 
     void stallFsync(boolean on) {

@@ -191,7 +191,7 @@ final class Server {
     }
 
     private void recovered() {
-        if (machine.diskIsFull()) {
+        if (machine.cannotCreateFiles()) {
             end("PANIC: could not write to file: No space left on device");
             return;
         }
@@ -280,7 +280,7 @@ final class Server {
         }
         settle();
         if (primary) {
-            if (machine.diskIsFull()) {
+            if (machine.cannotCreateFiles()) {
                 panic();
                 return false;
             }
@@ -321,7 +321,7 @@ final class Server {
         if (phase != Phase.RUNNING) {
             return;
         }
-        if (machine.diskIsFull()) {
+        if (machine.cannotCreateFiles()) {
             panic();
             return;
         }
@@ -428,7 +428,7 @@ final class Server {
             after(FULL_DISK_CHECK_NANOS, this::finishShutdown);
             return;
         }
-        if (primary && machine.diskIsFull()) {
+        if (primary && machine.cannotCreateFiles()) {
             panic();
             return;
         }

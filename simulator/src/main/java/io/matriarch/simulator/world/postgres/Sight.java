@@ -111,7 +111,7 @@ final class Sight {
     }
 
     private Supplies supplies() {
-        if (agent.machine.diskIsFull()) {
+        if (agent.machine.cannotCreateFiles()) {
             return FULL;
         }
         return agent.machine.hasLittleRoom() ? SCARCE : ROOMY;

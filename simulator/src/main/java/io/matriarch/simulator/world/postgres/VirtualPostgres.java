@@ -455,6 +455,10 @@ public final class VirtualPostgres {
         machine.leaveLittleRoom(on);
     }
 
+    public void useUpInodes(boolean on) {
+        machine.useUpInodes(on);
+    }
+
     public void stallFsync(boolean on) {
         machine.stallFsync(on);
         server.flowChanged();
