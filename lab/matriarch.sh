@@ -7,7 +7,7 @@
 #   lab/matriarch.sh site                    adds hosts 4 to 6 as a second site, 20 ms away: cluster pg-far
 #   lab/matriarch.sh ready                   whether one leads and all others stream
 #   lab/matriarch.sh switchover              hands over to another
-#   lab/matriarch.sh boot I                  host I, which has crashed, comes back
+#   lab/matriarch.sh boot I                  host I, which has crashed, comes back and starts its agent
 #   lab/matriarch.sh agent I                 the process of the agent on host I, not its deadman's
 #   lab/matriarch.sh orchestrator            starts the orchestrator again after it was killed
 #   lab/matriarch.sh cli ARGS...             the command line, where the orchestrator is
@@ -36,9 +36,20 @@ MaxStartups 100
 Subsystem sftp internal-sftp
 ${LAB_PROGRAMS:+SetEnv PATH=$LAB_PROGRAMS:/usr/local/bin:/usr/bin:/bin}
 C
+    with_volume "$1" /usr/sbin/sshd -f "$D/sshd$1.conf" -E "$D/sshd$1.log"
+}
+with_volume() { # HOST COMMAND...
     # shellcheck disable=SC2016 # for the inner shell, whose mounts are the host's own
-    ip netns exec "$(namespace "$1")" sh -ec '[ ! -d "$0" ] || mount --bind "$0" "${0%s/*}"; exec "$@"' "$D/volumes/$1" \
-        /usr/sbin/sshd -f "$D/sshd$1.conf" -E "$D/sshd$1.log"
+    ip netns exec "$(namespace "$1")" sh -ec '[ ! -d "$0" ] || mount --bind "$0" "${0%s/*}"; exec "$@"' "$D/volumes/$1" "${@:2}"
+}
+start_agent() { # HOST: as its systemd unit does
+    local script
+    for script in "$D"/nodes/*-"$1"/agent/service.sh; do
+        [ -f "$script" ] || continue
+        with_volume "$1" setpriv --reuid=postgres --regid=postgres --init-groups \
+            env -i HOME=/var/lib/postgresql "PATH=${LAB_PROGRAMS:+$LAB_PROGRAMS:}/usr/local/bin:/usr/bin:/bin" \
+            sh "$script" run >>"$D/unit$1.log" 2>&1 &
+    done
 }
 keys() {
     local host
@@ -161,6 +172,7 @@ case ${1:-} in
     switchover) cli switchover pg-test ;;
     boot)
         "$lab/net.sh" heal "${2:?}"
+        start_agent "$2"
         start_sshd "$2"
         ;;
     agent) processes "${2:?}" 'java.* agent( |$)' ;;

@@ -41,7 +41,7 @@ bootstrap:
       use_slots: true
       parameters: $(parameters wal_level=replica hot_standby=on max_wal_senders=10 max_replication_slots=10 wal_log_hints=on wal_keep_size=256MB)
   initdb: [{ encoding: UTF8 }, data-checksums]
-  pg_hba: [local all all trust, host all all 0.0.0.0/0 $method, host replication all 0.0.0.0/0 $method]
+  pg_hba: [local all all $method, host all all 0.0.0.0/0 $method, host replication all 0.0.0.0/0 $method]
 postgresql:
   listen: $(address "$1"):5432
   connect_address: $(address "$1"):5432
