@@ -24,11 +24,13 @@ import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.TcpProbe;
 import io.matriarch.runtime.Ticker;
@@ -43,6 +45,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -67,6 +70,9 @@ final class AgentLoop {
 
     /** How much of the patience for a shutdown clients are given before it begins. */
     private static final int PART_TO_SETTLE = 10;
+
+    /** After a change of primary, the clients that were held get the processors for so long. */
+    private static final Duration CLIENTS_FIRST = Duration.ofSeconds(1);
 
     /** How the agent ended. */
     enum End {
@@ -108,6 +114,8 @@ final class AgentLoop {
 
     private AgentConfig storedConfig;
     private AgentState state;
+    private Optional<InstanceId> primary = Optional.empty();
+    private volatile Deadline clientsFirst;
     private volatile boolean ended;
 
     /**
@@ -120,6 +128,7 @@ final class AgentLoop {
         this.inputs = inputs;
         this.outlets = outlets;
         this.ticker = ticker;
+        this.clientsFirst = Deadline.in(Duration.ZERO, ticker);
         worker = new ServerWorker(outlets.server());
         outlets.server().onExit(this::exited);
     }
@@ -185,10 +194,31 @@ final class AgentLoop {
         // First, so that whoever stops the server finds everybody told.
         outlets.seen().accept(step.next());
         state = step.next();
+        notePrimary();
         step.actions().forEach(this::perform);
         inputs.done(input);
         failures.isolate("the status log", () -> tellPeople(before, state.lastReport()));
         return step.wakeAtNanos();
+    }
+
+    private void notePrimary() {
+        var known = state.leader();
+        if (known.isPresent()) {
+            if (primary.isPresent() && !primary.equals(known)) {
+                clientsFirst = Deadline.in(CLIENTS_FIRST, ticker);
+            }
+            primary = known;
+        }
+    }
+
+    /** Catalog work, the new timeline's checkpoint and the old primary's rejoin, unless commits need that member as their standby. */
+    private boolean canWaitForClients(ServerWork work) {
+        var config = state.config();
+        return (config.settings().rpoBytes() > 0 || config.members().size() > 2)
+                && (work instanceof ServerWork.Converge
+                        || work.equals(new ServerWork.Checkpoint())
+                        || (work instanceof ServerWork.CheckFit
+                                && state.server().isDown()));
     }
 
     /** A step has no effect before it returns, so it is repeated without each side feature that throws. */
@@ -242,7 +272,11 @@ final class AgentLoop {
             }
             case Action.Serve(var id, var work) -> {
                 logBegin(work);
-                essential("work", () -> inputs.add(new Input.Ended(id, serve(id, work))));
+                var delay = canWaitForClients(work) ? clientsFirst.leftOrAtLeast(Duration.ZERO) : Duration.ZERO;
+                essential("work", () -> {
+                    LockSupport.parkNanos(delay.toNanos());
+                    inputs.add(new Input.Ended(id, serve(id, work)));
+                });
             }
             case Action.Observe(var id) -> {
                 var mayWrite = state.server().mayWrite();
@@ -349,6 +383,9 @@ final class AgentLoop {
                         () -> outlets.settle().accept(stop.patience().dividedBy(PART_TO_SETTLE)));
             }
             result = worker.perform(work, progressOf(id));
+            if (work instanceof ServerWork.Promote) {
+                clientsFirst = Deadline.in(CLIENTS_FIRST, ticker);
+            }
         } catch (RuntimeException bug) {
             if (work instanceof ServerWork.Count || work instanceof ServerWork.Detach) {
                 // The synchronous set, the pg_rpo guard and fencing depend on these.

@@ -174,7 +174,8 @@ final class AgentProcess {
                     publisher,
                     control,
                     timeout -> settle(sidecars, timeout),
-                    () -> drains.report(server.longTransactions()),
+                    () -> drains.report(server.longTransactions())
+                            .routedTo(around.sidecars().serviceTargets()),
                     state -> {
                         led = state.lastLed(led, ticker.nanos());
                         server.handsOff(state.config().keepsHandsOff());
@@ -261,7 +262,8 @@ final class AgentProcess {
                 certificates::served,
                 new SyncKeyCache(lease::shown, ticker));
         return RestServer.start(RestServer.addressOf(config), https, snapshot, inquiry, ticker)
-                .accepting(new WriteApi(snapshot, inquiry, calls, ticker, Pause.real()));
+                .accepting(new WriteApi(snapshot, inquiry, calls, ticker, Pause.real()))
+                .confirming(around.sidecars()::takesClientsIn);
     }
 
     /** Before the agent sees that configuration: once it has confirmed it, the other members check this port over HTTPS. */

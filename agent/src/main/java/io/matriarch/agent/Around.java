@@ -10,10 +10,12 @@ import io.matriarch.agent.sidecar.HostAddress;
 import io.matriarch.agent.sidecar.PoolerExporter;
 import io.matriarch.agent.sidecar.SidecarKeeper;
 import io.matriarch.agent.sidecar.Situation;
+import io.matriarch.agent.sidecar.Succession;
 import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.internal.site.SitePair;
 import java.util.Optional;
@@ -55,15 +57,53 @@ record Around(
         var config = state.config();
         state.server().seen().supplies().space().ifPresent(disks -> sidecars.considerReadOnly(disks.refusesWrites()));
         var clients = new SiteClients(state);
-        if (sidecars.hasBegun() || !(mayFindItselfLeading(state) || clients.areUndecided())) {
+        if (sidecars.hasBegun()
+                || !(mayFindItselfLeading(state) || clients.areUndecided() || sidecars.mayWait(rejoins(state)))) {
             sidecars.consider(new Situation(
                     config,
                     state.leader(),
                     state.isBetweenLeaders() || clients.areHeld(),
                     Member.statusIn(config).map(_ -> false).or(() -> state.serverAwayAt(nowNanos)),
                     state.isToRest(),
-                    clients.target()));
+                    clients.target(),
+                    succession(state)));
         }
+    }
+
+    /** Whether the server has yet to be compared, rewound or started. A former primary learns only later that it is to be a standby. */
+    static boolean rejoins(AgentState state) {
+        var seen = state.server().seen().state();
+        return state.pledge().assignment().isPresent()
+                && !state.isToRest()
+                && state.config().members().size() > 1
+                // A host that returns from maintenance is judged by its proxies too.
+                && Member.statusIn(state.config()).isEmpty()
+                // The poolers have to run by the time that it passes its checks.
+                && seen != ServerState.STARTING
+                && seen != ServerState.RUNNING
+                && seen != ServerState.CLONING;
+    }
+
+    /** Empty in a standby cluster, whose leader accepts no writes. */
+    static Optional<Succession> succession(AgentState state) {
+        var self = Optional.of(state.config().instance());
+        var mayWrite = state.server().mayWrite();
+        var isStandbyCluster = state.config().settings().inside().upstream().isPresent();
+        return state.pledge().assignment().filter(_ -> state.leader().isEmpty()).flatMap(goal -> switch (goal) {
+            case Assignment.Lead lead
+            when lead.upstream().isEmpty() -> Optional.of(new Succession(lead.epoch(), self, false, mayWrite));
+            case Assignment.Follow follow
+            when !isStandbyCluster -> {
+                var succeeds = follow.succeeds().orElse(false);
+                yield Optional.of(new Succession(
+                        follow.epoch(),
+                        succeeds ? self : Optional.of(follow.leader()),
+                        succeeds || follow.handover().orElse(false),
+                        mayWrite));
+            }
+            case Assignment.Detach(var epoch) -> Optional.of(new Succession(epoch, Optional.empty(), false, mayWrite));
+            case Assignment.Lead _, Assignment.Follow _, Assignment.Rest _ -> Optional.empty();
+        });
     }
 
     private void considerAddress(AgentState state, long nowNanos) {

@@ -200,7 +200,8 @@ public final class Assignments {
             return next;
         }
         if (change.stoppedAt().isEmpty()) {
-            return follow(change.epoch(), change.from(), false);
+            var old = follow(change.epoch(), change.from(), false);
+            return id.equals(change.to()) ? old.asSuccessor() : old;
         }
         var end = change.stoppedAt().get().endOfWal();
         var all = all(end);

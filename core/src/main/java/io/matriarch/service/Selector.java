@@ -5,6 +5,7 @@ import io.burt.jmespath.JmesPathException;
 import io.burt.jmespath.jcf.JcfRuntime;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
@@ -20,6 +21,11 @@ public final class Selector {
 
     private static final JcfRuntime RUNTIME = new JcfRuntime();
 
+    /** An agent needs its services' selectors at each change of primary, and parsing is slow. */
+    private static final Map<String, Selector> PARSED = new ConcurrentHashMap<>();
+
+    private static final int MOST_PARSED = 256;
+
     private final Expression<Object> expression;
 
     private Selector(Expression<Object> expression) {
@@ -32,6 +38,13 @@ public final class Selector {
      * @throws IllegalArgumentException when it is none; the message says where
      */
     public static Selector parse(String text) {
+        if (PARSED.size() >= MOST_PARSED) {
+            PARSED.clear();
+        }
+        return PARSED.computeIfAbsent(text, Selector::compile);
+    }
+
+    private static Selector compile(String text) {
         try {
             return new Selector(RUNTIME.compile(BARE_WORD.matcher(text).replaceAll("`\"$1\"`")));
         } catch (JmesPathException malformed) {

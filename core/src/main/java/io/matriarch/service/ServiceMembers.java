@@ -32,6 +32,15 @@ public final class ServiceMembers {
      */
     public static final String POOLED = "/pooled";
 
+    /**
+     * What one agent asks another during a change of primary, with {@code ?epoch=N}. 200 says that its pooler leads to its own server, and
+     * holds the clients unless that accepts writes. 404 says that it does not.
+     */
+    public static final String ASKS_WHETHER_CLIENTS_ARE_HELD = "/pooled-successor";
+
+    /** In a check's request: how many primaries that HAProxy can use. While there is one, a standby beyond {@code pg_replica_max_lag} answers 404. */
+    public static final String PRIMARIES_UP = "X-Primaries-Up";
+
     private ServiceMembers() {}
 
     /**

@@ -22,6 +22,7 @@ import io.matriarch.protocol.internal.ClosedPrimary;
 import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.sync.DeadlineWaiver;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.service.internal.PoolLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -96,6 +97,10 @@ public final class RiskAssessment {
         findings.addAll(integrity.findings());
         live.ages().ifPresent(ages -> findings.addAll(AgeRisk.of(primary, ages)));
         live.disks().ifPresent(disks -> findings.addAll(DiskRisk.of(state.settings(), disks)));
+        PoolLimits.of(state.settings())
+                .filter(PoolLimits::isInForce)
+                .flatMap(PoolLimits::excess)
+                .ifPresent(text -> findings.add(Risk.Finding.warning("pools-exceed-connections", text)));
         live.site().flatMap(site -> SiteRisk.of(state.name(), site)).ifPresent(findings::add);
         findings.sort(Comparator.comparing(finding -> !finding.prevents()));
         var loss = successor.map(_ -> ruling.loss().orElse(PossibleLoss.NONE));

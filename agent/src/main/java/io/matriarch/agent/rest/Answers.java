@@ -103,6 +103,20 @@ final class Answers {
         };
     }
 
+    /**
+     * The HAProxy of a host that is cut off from the primary finds none, but may still reach a better standby. The leader key then shows that
+     * the primary lives.
+     *
+     * @param primariesUp see {@link ServiceMembers#PRIMARIES_UP}
+     */
+    static boolean lagsBehindLivePrimary(Snapshot seen, String primariesUp, Inquiry inquiry) {
+        return seen.exceedsMaxLag()
+                && (primariesUp.matches("[1-9]\\d*")
+                        || (!seen.isStreaming()
+                                && !inquiry.inEtcd(List.of(ClusterAnswer.LEADER))
+                                        .isEmpty()));
+    }
+
     /** Every member takes part in failsafe mode. */
     private static ObjectNode failsafe(Snapshot seen) {
         var config = seen.config();

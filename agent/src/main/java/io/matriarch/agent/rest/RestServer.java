@@ -6,9 +6,11 @@ import io.matriarch.agent.internal.RoutineThreads;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
+import io.matriarch.service.ServiceMembers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -60,9 +62,12 @@ public final class RestServer implements AutoCloseable {
     private volatile PreviousAnswers previous = PreviousAnswers.NONE;
     private volatile Function<WriteApi.Call, Answer> writes = _ -> WriteApi.DISABLED;
 
+    private volatile Function<Epoch, Optional<Boolean>> takesClients = _ -> Optional.empty();
+
     private volatile Supplier<Optional<Snapshot>> snapshots = Optional::empty;
 
-    private record Question(String path, SortedMap<String, String> query, boolean withBody) {}
+    private record Question(
+            String path, SortedMap<String, String> query, boolean withBody, Optional<String> primaries) {}
 
     private RestServer(HttpServer server, Optional<Https> https) {
         this.server = server;
@@ -208,6 +213,13 @@ public final class RestServer implements AutoCloseable {
     }
 
     private Answer answer(Question question, Supplier<Optional<Snapshot>> snapshots, Inquiry inquiry, Ticker ticker) {
+        if (question.path().equals(ServiceMembers.ASKS_WHETHER_CLIENTS_ARE_HELD)) {
+            return Optional.ofNullable(question.query().get("epoch"))
+                    .filter(number -> number.matches("[1-9]\\d{0,17}"))
+                    .flatMap(number -> takesClients.apply(new Epoch(Long.parseLong(number))))
+                    .map(takes -> Answer.text(takes ? Answer.OK : Answer.NOT_FOUND, ""))
+                    .orElse(NOT_READY);
+        }
         // Read before the snapshot: if another request has dropped them, this one sees a snapshot at least as new.
         var before = previous;
         var seen = snapshots.get();
@@ -218,12 +230,25 @@ public final class RestServer implements AutoCloseable {
         return before.to(question.path(), question.query(), ticker.nanos())
                 .or(() -> seen.map(snapshot -> Answers.of(
                         question.path(), question.query(), snapshot, inquiry, ticker.nanos(), question.withBody())))
+                .map(answer -> answer.status() == Answer.OK
+                                && seen.flatMap(snapshot -> question.primaries()
+                                                .filter(count ->
+                                                        Answers.lagsBehindLivePrimary(snapshot, count, inquiry)))
+                                        .isPresent()
+                        ? Answer.text(Answer.NOT_FOUND, "")
+                        : answer)
                 .orElse(NOT_READY);
     }
 
     /** Passes write requests to {@code api} from now on, and returns this server. */
     public RestServer accepting(WriteApi api) {
         writes = api::answer;
+        return this;
+    }
+
+    /** Answers {@link ServiceMembers#ASKS_WHETHER_CLIENTS_ARE_HELD} from now on, and returns this server. */
+    public RestServer confirming(Function<Epoch, Optional<Boolean>> takesClientsIn) {
+        takesClients = takesClientsIn;
         return this;
     }
 
@@ -250,9 +275,14 @@ public final class RestServer implements AutoCloseable {
 
     private void respond(HttpExchange exchange, boolean withBody) throws IOException {
         var uri = exchange.getRequestURI();
-        var question = new Question(Answers.path(uri), query(uri.getRawQuery()), withBody);
+        var primaries = Optional.ofNullable(exchange.getRequestHeaders().getFirst(ServiceMembers.PRIMARIES_UP));
+        var question = new Question(Answers.path(uri), query(uri.getRawQuery()), withBody, primaries);
         Supplier<Answer> current = () -> answers.apply(question);
-        var answer = held.map(check -> check.answer(uri.toString(), exchange.getRequestHeaders(), current))
+        // The answer of a lagging standby changes with the primary, so it is not held.
+        var lags = primaries.isPresent()
+                && snapshots.get().filter(Snapshot::exceedsMaxLag).isPresent();
+        var answer = held.filter(_ -> !lags)
+                .map(check -> check.answer(uri.toString(), exchange.getRequestHeaders(), current))
                 .orElseGet(current);
         send(exchange, answer, withBody);
     }

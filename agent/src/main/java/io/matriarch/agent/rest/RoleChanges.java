@@ -19,6 +19,7 @@ final class RoleChanges {
                 seen.poolsForLeaderAt(at),
                 seen.isReplica(),
                 seen.serverAway(),
+                seen.exceedsMaxLag(),
                 seen.config());
         if (!closed && !now.equals(role)) {
             role = now;

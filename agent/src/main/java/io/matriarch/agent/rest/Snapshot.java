@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -109,6 +110,37 @@ public record Snapshot(
         return server().supplies()
                 .behind()
                 .map(behind -> now.minus(behind).minus(config.delay().orElse(Duration.ZERO)));
+    }
+
+    /** Whether it is a standby whose last replayed commit is older than {@code pg_replica_max_lag}, and that may lack later ones. */
+    boolean exceedsMaxLag() {
+        var limit = config.settings().value(NamedSetting.REPLICA_MAX_LAG).filter(Duration::isPositive);
+        if (limit.isEmpty()
+                || !isReplica()
+                || config.settings().inside().upstream().isPresent()) {
+            return false;
+        }
+        return server().supplies()
+                        .behind()
+                        .map(age -> age.compareTo(limit.get()) > 0)
+                        .orElse(!isStreaming())
+                && !hasReplayedAllOfThePrimary(limit.get());
+    }
+
+    /** Without heartbeat writes, the last commit of an idle primary can have any age. */
+    private boolean hasReplayedAllOfThePrimary(Duration within) {
+        var primary = leader.flatMap(id -> Member.of(id, config.members())).map(Member::address);
+        return isStreaming()
+                && server().upstream()
+                        .filter(upstream ->
+                                primary.isPresent() && upstream.address().equals(primary))
+                        .flatMap(PostgresReport.Upstream::silence)
+                        .filter(silence -> silence.compareTo(within) < 0)
+                        .isPresent()
+                && server().replay()
+                        .flatMap(PostgresReport.Replay::upstreamEnd)
+                        .flatMap(end -> server().replayed().filter(replayed -> replayed.isAtLeast(end)))
+                        .isPresent();
     }
 
     boolean isStreaming() {

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Sends each cancel request that HAProxy hands over to all members. HAProxy does not know which one has the session, and the others ignore
  * the request.
  */
-record CancelRelay(Path directory, OsAccount account, Supplier<Situation> situation, boolean poolersArePeers) {
+record CancelRelay(Path directory, OsAccount account, Supplier<Situation> situation, BooleanSupplier poolersArePeers) {
 
     /** In the directory of the instance. */
     static final String SOCKET = "cancel.sock";
@@ -85,7 +86,7 @@ record CancelRelay(Path directory, OsAccount account, Supplier<Situation> situat
         var now = situation.get();
         var peerId = ByteBuffer.wrap(request).order(ByteOrder.LITTLE_ENDIAN).getShort(PEER_ID_OFFSET);
         var owner = now.config().members().stream()
-                .filter(member -> poolersArePeers && Pgbouncer.peerId(member.instance()) == peerId)
+                .filter(member -> poolersArePeers.getAsBoolean() && Pgbouncer.peerId(member.instance()) == peerId)
                 .map(member -> InetAddress.ofLiteral(member.address().value()))
                 .findFirst();
         return Haproxy.serversBehind(now, servicePort).stream()

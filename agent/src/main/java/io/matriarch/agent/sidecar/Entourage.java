@@ -1,6 +1,5 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.agent.internal.access.HostAccess;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,30 +11,25 @@ public final class Entourage {
 
     /** All that shall run; a program that is not among them is stopped. */
     public static List<Sidecar> of(Situation situation) {
-        return of(situation, false, true, List.of(), HostAccess.unknown());
+        return situation.retired()
+                ? List.of()
+                : Stream.concat(withoutPoolers(situation, true, List.of()).stream(), Pgbouncer.of(situation).stream())
+                        .toList();
     }
 
     /**
-     * @param preparedStatements whether the installed PgBouncer has {@code max_prepared_statements}
+     * These depend only on the configuration and on who is primary.
+     *
      * @param quietFilter see {@link HaproxyVersion#takesFilter}
      * @param collectors see {@link PostgresExporter#collectorsOf}
      */
-    static List<Sidecar> of(
-            Situation situation,
-            boolean preparedStatements,
-            boolean quietFilter,
-            List<String> collectors,
-            HostAccess access) {
-        if (situation.retired()) {
-            return List.of();
-        }
-        var others = Stream.of(
+    static List<Sidecar> withoutPoolers(Situation situation, boolean quietFilter, List<String> collectors) {
+        return Stream.of(
                         Haproxy.of(situation, quietFilter),
                         PostgresExporter.of(situation, collectors),
                         PostgresExporter.ofPooler(situation),
                         BackupServer.of(situation))
-                .flatMap(Optional::stream);
-        return Stream.concat(others, Pgbouncer.of(situation, preparedStatements, access).stream())
+                .flatMap(Optional::stream)
                 .toList();
     }
 }

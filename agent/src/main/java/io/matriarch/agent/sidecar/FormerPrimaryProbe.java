@@ -10,12 +10,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Tells by a TCP handshake whether a former primary's host is reachable. The wait for a lost host can overlap the promotion. */
 final class FormerPrimaryProbe {
 
     /** The host's kernel answers the handshake, so a slow server does not count as unreachable. */
     private static final int HANDSHAKE_MILLIS = 500;
+
+    private static final int SECOND_HANDSHAKE_MILLIS = 100;
 
     /** The host may have come back after that. */
     private static final Duration VALID_FOR = Duration.ofSeconds(3);
@@ -51,6 +54,14 @@ final class FormerPrimaryProbe {
     /** Without its agent, a former primary's pooler stays with a server that is frozen, or whose commits hang. */
     boolean canFinishTransactions(InetSocketAddress address) {
         return !withoutAgent.contains(address) && isReachable(address);
+    }
+
+    /** Two handshakes a moment apart, because Linux repeats a dropped SYN only after a second. */
+    static boolean isLost(InetSocketAddress address) {
+        var later = CompletableFuture.delayedExecutor(
+                SECOND_HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
+        var second = CompletableFuture.supplyAsync(() -> answers(address), later);
+        return !answers(address) && !second.join();
     }
 
     static boolean answers(InetSocketAddress address) {

@@ -7,6 +7,7 @@ import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.TlsConfig;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.BalancerSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.ServiceSpec;
 import io.matriarch.service.AtVirtualAddress;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
  */
 final class Haproxy {
 
+    static final String NAME = "haproxy";
     static final String ADMIN_SOCKET = "admin.sock";
     static final String MASTER_SOCKET = "master.sock";
     private static final String STATE_FILE = "servers.state";
@@ -59,6 +61,8 @@ final class Haproxy {
 
     /** The address need not be on this node yet. */
     private static final String ELSEWHERE = " transparent";
+
+    private static final String PRIMARIES_HEADER = " hdr " + ServiceMembers.PRIMARIES_UP + " %%[nbsrv(%s)]";
 
     private static final Pattern BIND = Pattern.compile("(?m)^ +bind (\\S+):(\\d+)");
 
@@ -98,7 +102,7 @@ final class Haproxy {
                         .map(service -> name(situation, service) + " " + NO_FALLBACK + "\n")
                         .collect(Collectors.joining()));
         return new Sidecar(
-                "haproxy",
+                NAME,
                 "haproxy",
                 List.of("haproxy", "-W", "-S", "unix@%s,mode,600".formatted(MASTER_SOCKET), "-f", "haproxy.cfg"),
                 files,
@@ -278,7 +282,8 @@ final class Haproxy {
 
     private void service(ServiceSpec service) {
         var config = situation.config();
-        var staysOn = isPooled(situation, service);
+        var primaries = primaryServiceFor(situation, service);
+        var staysOn = keepsSessionsOn404(situation, service);
         section(
                 "listen " + name(situation, service),
                 "bind " + endpoint(service.address().orElse(config.address().value()), service.port())
@@ -305,7 +310,8 @@ final class Haproxy {
         https(situation).ifPresent(_ -> awaitAgent());
         body(
                 "http-check send-state",
-                "http-check send meth OPTIONS uri " + check(service) + holdHeaders(service),
+                "http-check send meth OPTIONS uri " + check(service) + holdHeaders(service)
+                        + primaries.map(PRIMARIES_HEADER::formatted).orElse(""),
                 "http-check expect status 200",
                 "default-server " + serverOptions(service));
         if (service.address().isEmpty()) {
@@ -342,6 +348,30 @@ final class Haproxy {
             // Without "option persist", HAProxy ignores the rule for a server that is marked down.
             body("option persist", "use-server %[fe_name,map(" + FALLBACK_MAP + ")] if { nbsrv eq 0 }");
         }
+    }
+
+    static boolean keepsSessionsOn404(Situation situation, ServiceSpec service) {
+        return isPooled(situation, service)
+                || primaryServiceFor(situation, service).isPresent();
+    }
+
+    /** Present if a lagging standby may leave that service to the primary: the service that shows whether the primary is up. */
+    private static Optional<String> primaryServiceFor(Situation situation, ServiceSpec service) {
+        var config = situation.config();
+        var isLimited = service.check().equals("/read-only")
+                && config.settings()
+                        .value(NamedSetting.REPLICA_MAX_LAG)
+                        .filter(Duration::isPositive)
+                        .isPresent()
+                && ServiceMembers.of(service, config.members(), situation.leader()).stream()
+                        .anyMatch(participant -> participant.weight() > 0
+                                && situation
+                                        .leader()
+                                        .equals(Optional.of(participant.member().instance())));
+        return services(situation).stream()
+                .filter(other -> isLimited && ServiceMembers.ASKS_WHO_LEADS.contains(other.check()))
+                .findFirst()
+                .map(other -> name(situation, other));
     }
 
     /** The members are let in too: their agents probe the port, and they could reach the servers directly. */

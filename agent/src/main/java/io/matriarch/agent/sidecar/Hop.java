@@ -4,6 +4,7 @@ import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
+import io.matriarch.service.internal.PoolLimits;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -20,8 +21,8 @@ enum Hop {
     OTHER_SITE(7),
     SERVER(8);
 
-    private static final int POOL_SIZE = 32;
-    private static final int RESERVE = 32;
+    private static final int POOL_SIZE = PoolLimits.POOL_SIZE;
+    private static final int RESERVE = PoolLimits.RESERVE;
 
     private final int eighths;
 
@@ -30,14 +31,15 @@ enum Hop {
     }
 
     /** Only the last pooler has a reserve. While it is paused, it does not answer the first login of a pool. */
-    Map<String, String> settings(PoolerSpec pooler) {
+    Map<String, String> settings(PoolLimits limits) {
         var settings = new TreeMap<String, String>();
+        settings.put("max_user_connections", String.valueOf(share(limits.perRole())));
         settings.put("default_pool_size", String.valueOf(this == SERVER ? POOL_SIZE : share(POOL_SIZE + RESERVE)));
         settings.put("reserve_pool_size", String.valueOf(this == SERVER ? RESERVE : 0));
         // After a login has timed out, as on a frozen server, a pool without connections disconnects its clients.
         settings.put("server_connect_timeout", this == SERVER ? "30" : "40");
         // A login takes about seven round trips. But in session pooling an idle connection occupies a backend.
-        if (this == OTHER_SITE && !hasSessionPooling(pooler)) {
+        if (this == OTHER_SITE && !hasSessionPooling(limits.pooler())) {
             settings.put("server_idle_timeout", "0");
             settings.put("server_lifetime", "86400");
         }

@@ -8,7 +8,6 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
 import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.AccessSpec;
@@ -18,6 +17,7 @@ import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
 import io.matriarch.protocol.spec.RoleSpec;
+import io.matriarch.service.internal.PoolLimits;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,42 +45,48 @@ final class Pgbouncer {
 
     static final String OF_LEADER = "pgbouncer-leader";
 
+    /** An order of ours: PAUSE before any reload, without waiting for transactions. The pooler is not started meanwhile, since it would start unpaused. */
+    static final String HOLD = "HOLD";
+
+    static final String RESUME = "RESUME";
+
     static final String CONFIGURATION = "pgbouncer.ini";
     static final String DATABASES = "[databases]";
 
     static final int MAX_CLIENTS = 20_000;
 
     private static final int MAX_PEER_ID = 16_383;
-    private static final DatabaseName MAINTENANCE = new DatabaseName("postgres");
     /** Who belongs to one of these may see the statistics of PostgreSQL, and so those of its pooler. */
     private static final List<RoleName> WATCHERS = List.of(new RoleName("pg_monitor"), new RoleName("dbrole_admin"));
 
     private final Situation situation;
     private final PoolerSpec pooler;
-    private final boolean preparedStatements;
+    private final PoolLimits limits;
     private final HostAccess access;
 
-    private Pgbouncer(Situation situation, PoolerSpec pooler, boolean preparedStatements, HostAccess access) {
+    private Pgbouncer(Situation situation, PoolerSpec pooler, HostAccess access) {
         this.access = access;
-        this.preparedStatements = preparedStatements;
         this.situation = situation;
         this.pooler = pooler;
+        this.limits = new PoolLimits(situation.config().settings(), pooler);
     }
 
     /** None where the cluster wants none. */
     static List<Sidecar> of(Situation situation) {
-        return of(situation, false, HostAccess.unknown());
+        return of(situation, Optional.empty(), HostAccess.unknown());
     }
 
-    /** @param preparedStatements whether the installed version has {@code max_prepared_statements}, and so peers too */
-    static List<Sidecar> of(Situation situation, boolean preparedStatements, HostAccess access) {
+    /** For the newest version; see {@link PoolerReload#forVersion}. */
+    @SuppressWarnings("OptionalUsedAsFieldOrParameterType") // what Detour.follow returns
+    static List<Sidecar> of(Situation situation, Optional<InstanceId> detour, HostAccess access) {
         return situation
                 .config()
                 .settings()
                 .around()
                 .pooler()
-                .map(spec -> new Pgbouncer(situation, spec, preparedStatements, access))
-                .map(both -> List.of(both.toOwnServer(), both.toLeader()))
+                .map(spec -> new Pgbouncer(situation, spec, access))
+                .map(both -> List.of(
+                        both.toOwnServer(), detour.map(both::toSuccessor).orElseGet(both::toLeader)))
                 .orElse(List.of());
     }
 
@@ -123,7 +129,7 @@ final class Pgbouncer {
     }
 
     private static List<String> hold(boolean waits) {
-        return List.of(waits ? "PAUSE" : "RESUME");
+        return List.of(waits ? "PAUSE" : RESUME);
     }
 
     /** Where its own server leads, and stops, all clients of the leader wait, also those who come through poolers of other nodes. */
@@ -133,6 +139,11 @@ final class Pgbouncer {
                 && situation.leader().equals(self)
                 && situation.otherSite().isEmpty();
         return sidecar(OF_LEADER, pooler.leaderPort(), situation.leader(), hold(waits));
+    }
+
+    private Sidecar toSuccessor(InstanceId successor) {
+        var order = successor.equals(situation.config().instance()) ? HOLD : RESUME;
+        return sidecar(OF_LEADER, pooler.leaderPort(), Optional.of(successor), List.of(order));
     }
 
     private Sidecar sidecar(String name, int port, Optional<InstanceId> server, List<String> orders) {
@@ -145,7 +156,7 @@ final class Pgbouncer {
                 ? Hop.OTHER_SITE
                 : server.equals(Optional.of(config.instance())) ? Hop.SERVER : Hop.MEMBER;
         var settings = settings(port);
-        settings.putAll(hop.settings(pooler));
+        settings.putAll(hop.settings(limits));
         settings.putAll(site.isPresent() ? tls.towardsOtherSite() : tls.settings(server));
         var connection = site.map(other -> connection(other.address().value(), other.port()))
                 .or(() -> server.flatMap(member -> connection(member, port)));
@@ -200,7 +211,7 @@ final class Pgbouncer {
         var lines = new ArrayList<String>();
         lines.add("; Written by Matriarch; changes made here are lost.");
         lines.add(DATABASES);
-        connection.ifPresent(way -> databases().forEach(database -> lines.add(line(hop.limits(database), way))));
+        connection.ifPresent(way -> limits.databases().forEach(database -> lines.add(line(hop.limits(database), way))));
         lines.add("[users]");
         pooler.users().stream()
                 .filter(user -> user.mode().isPresent() || user.most().isPresent())
@@ -213,9 +224,7 @@ final class Pgbouncer {
     /** Peers pass cancel requests on to each other, also the encrypted ones that HAProxy cannot hand to {@link CancelRelay}. */
     private String peers(int port) {
         var config = situation.config();
-        if (!preparedStatements
-                || config.members().stream()
-                        .anyMatch(member -> member.instance().seq() >= MAX_PEER_ID)) {
+        if (config.members().stream().anyMatch(member -> member.instance().seq() >= MAX_PEER_ID)) {
             return "";
         }
         return config.members().stream()
@@ -229,16 +238,6 @@ final class Pgbouncer {
     /** A {@code pg_seq} can be 0, which would turn peering off. */
     static int peerId(InstanceId member) {
         return member.seq() + 1;
-    }
-
-    /** The declared ones, and the one that every server has. */
-    private List<PooledDatabase> databases() {
-        var databases = new ArrayList<>(pooler.databases());
-        if (situation.config().settings().databases().stream()
-                .noneMatch(database -> database.name().equals(MAINTENANCE))) {
-            databases.add(PooledDatabase.of(MAINTENANCE));
-        }
-        return databases;
     }
 
     private static String line(PooledDatabase database, String connection) {
@@ -301,9 +300,7 @@ final class Pgbouncer {
         settings.put("pool_mode", word(pooler.mode()));
         settings.put("max_client_conn", String.valueOf(MAX_CLIENTS));
         settings.put("listen_backlog", "4096");
-        if (preparedStatements) {
-            settings.put("max_prepared_statements", "200");
-        }
+        settings.put("max_prepared_statements", "200");
         settings.put("reserve_pool_timeout", "1");
         // Drivers send it with every connection; it changes how numbers look, and only in versions long gone.
         var ignored = new LinkedHashSet<>(List.of("extra_float_digits"));

@@ -61,6 +61,10 @@ final class PoolerConsole {
     void tell(List<String> commands) throws IOException {
         try (var channel = connect()) {
             for (var command : commands) {
+                if (command.equals(Pgbouncer.HOLD)) {
+                    hold(channel);
+                    continue;
+                }
                 if (command.equals("PAUSE") || command.equals("RELOAD")) {
                     awaitServerLogins(channel);
                 }
@@ -70,6 +74,21 @@ final class PoolerConsole {
                 } else if (!awaitReady(channel, waiting.deadline(PAUSE_TIMEOUT), new Table(_ -> false))) {
                     LOG.info("{} has not finished {} yet", socket, commands);
                 }
+            }
+        }
+    }
+
+    /**
+     * Queries that it has passed on to a paused pooler would keep {@code PAUSE} from answering. A second {@code PAUSE} is refused at once, which
+     * shows that the first is in force.
+     */
+    private void hold(SocketChannel channel) throws IOException {
+        awaitServerLogins(channel);
+        try (var first = connect()) {
+            send(first, query("PAUSE"));
+            try (var second = connect()) {
+                send(second, query("PAUSE"));
+                answer(second, "PAUSE", QUESTION_TIMEOUT);
             }
         }
     }
@@ -101,6 +120,18 @@ final class PoolerConsole {
             send(channel, query(question));
             return answer(channel, question, QUESTION_TIMEOUT, new Table(wanted)).rows;
         }
+    }
+
+    /** The answers to several questions, with one login. */
+    List<List<SortedMap<String, String>>> askAll(List<String> questions) throws IOException {
+        var answers = new ArrayList<List<SortedMap<String, String>>>();
+        try (var channel = connect()) {
+            for (var question : questions) {
+                send(channel, query(question));
+                answers.add(answer(channel, question, QUESTION_TIMEOUT).rows);
+            }
+        }
+        return answers;
     }
 
     private Table answer(SocketChannel channel, String request, Duration timeout) throws IOException {

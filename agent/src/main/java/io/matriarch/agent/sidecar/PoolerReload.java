@@ -1,10 +1,12 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.postgres.internal.server.PoolerVersion;
 import io.matriarch.protocol.spec.PoolerSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -22,6 +24,9 @@ record PoolerReload(Sidecar wanted, List<SortedMap<String, String>> loaded) {
     /** As a socket directory: no server can ever listen there. */
     private static final String NO_SERVER = "host=/dev/null";
 
+    private static final Pattern SINCE_1_21 =
+            Pattern.compile("(?m)^max_prepared_statements = \\d+\n|^peer_id = \\d+\n\\[peers\\]\n(?s:.*)");
+
     private static final String CONSOLE_DATABASE = "pgbouncer";
 
     SortedMap<String, String> files() {
@@ -35,6 +40,17 @@ record PoolerReload(Sidecar wanted, List<SortedMap<String, String>> loaded) {
         return files;
     }
 
+    /** Leaves out what that version does not know. It would stop reading there, and keep its built-in defaults for the rest. */
+    static SortedMap<String, String> forVersion(PoolerVersion version, SortedMap<String, String> files) {
+        var supported = new TreeMap<>(files);
+        if (!version.tracksPreparedStatements()) {
+            supported.computeIfPresent(
+                    Pgbouncer.CONFIGURATION,
+                    (_, text) -> SINCE_1_21.matcher(text).replaceAll(""));
+        }
+        return supported;
+    }
+
     /** A database is disabled whenever it has no server, because a login would wait for one. */
     List<String> commands() {
         var commands = new ArrayList<String>();
@@ -45,7 +61,6 @@ record PoolerReload(Sidecar wanted, List<SortedMap<String, String>> loaded) {
                 .map(PoolerReload::name)
                 .filter(configured()::contains)
                 .forEach(name -> commands.add("ENABLE " + quoted(name)));
-        commands.addAll(wanted.orders());
         return commands;
     }
 

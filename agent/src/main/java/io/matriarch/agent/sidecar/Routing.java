@@ -6,9 +6,6 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.service.ServiceMembers;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -20,14 +17,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Applies the {@link RoutingRules} to this host's HAProxy. Only {@link #consider} may be called by another thread than HAProxy's worker. */
+/** Applies the {@link RoutingRules} to this host's HAProxy. Only {@link #consider}, {@link #lose} and {@link #targets} may be called by another thread than HAProxy's worker. */
 final class Routing {
 
     /** Between two rounds after a change of primary. */
@@ -38,9 +37,6 @@ final class Routing {
 
     /** Holds {@link #primary} for the next agent, because HAProxy and its sessions outlive this one. */
     private static final String PRIMARY_FILE = "primary";
-
-    private static final int AGENT_TIMEOUT_MILLIS = 1_000;
-    private static final int ANSWER_BYTES = 1_024;
 
     private record Suspicion(String cause, long sinceNanos) {}
 
@@ -54,6 +50,9 @@ final class Routing {
 
     /** The primary for which sessions were last ended; if no agent has saved one, the first that this agent knew. */
     private volatile Optional<InstanceId> primary = Optional.empty();
+
+    private final AtomicReference<Optional<InstanceId>> lost = new AtomicReference<>(Optional.empty());
+    private volatile Optional<SortedMap<String, List<InstanceId>>> targets = Optional.empty();
 
     private boolean isSaved;
     private Set<InstanceId> informed = ConcurrentHashMap.newKeySet();
@@ -73,6 +72,21 @@ final class Routing {
             primary = readPrimary().or(now::leader);
         }
         situation = Optional.of(now);
+    }
+
+    /** The host of that primary answers no handshake, and its failover is decided. The next round ends its sessions. */
+    void lose(InstanceId member) {
+        lost.set(Optional.of(member));
+    }
+
+    /** By service, the members that got new sessions in the last round; empty if HAProxy did not answer. */
+    Optional<SortedMap<String, List<InstanceId>>> targets() {
+        return targets;
+    }
+
+    /** HAProxy is turned off or does not respond. */
+    void forgetTargets() {
+        targets = Optional.empty();
     }
 
     private Optional<InstanceId> readPrimary() {
@@ -125,14 +139,21 @@ final class Routing {
                                 Haproxy.FALLBACK_MAP,
                                 Haproxy.name(now, service),
                                 rules.fallback(service).map(InstanceId::value).orElse(Haproxy.NO_FALLBACK))));
+        var gone = lost.getAndSet(Optional.empty())
+                .filter(member -> now.succession().isPresent() || !now.leader().equals(Optional.of(member)));
+        var unreachable = ids(servers, server -> gone.equals(Optional.of(server.member())));
+        unreachable.forEach(id -> commands.add("set server %s health down".formatted(id)));
         var ending = ids(
                 servers,
-                server -> (hasChanged && rules.hasWrongRole(server))
+                server -> unreachable.contains(server.id())
+                        || (hasChanged && rules.hasWrongRole(server))
                         || (rules.endsSessions(server) && !ended.contains(server.id())));
         ending.forEach(id -> commands.add("shutdown sessions server " + id));
         SidecarProcess.ask(socket, String.join("; ", commands));
         new FormerWorkers(home.resolve(Haproxy.MASTER_SOCKET)).disconnect(ending);
         ended = ids(servers, rules::endsSessions);
+        // The statistics are from before the orders.
+        targets = Optional.of(rules.targets()).filter(_ -> !hasChanged);
         if (now.leader().isPresent() && (hasChanged || !isSaved)) {
             primary = now.leader();
             isSaved = false;
@@ -155,24 +176,11 @@ final class Routing {
         }
     }
 
-    /** An agent that serves HTTPS accepts plain HTTP only from a member's address. */
     private static boolean namesPrimary(Member member, Situation now) {
-        var request = Sidecar.Probe.http(
-                member.address().value(),
-                now.config().settings().restPort(),
-                ServiceMembers.ASKS_WHO_POOLS_FOR_THE_LEADER);
-        try (var socket = new Socket()) {
-            socket.bind(new InetSocketAddress(now.config().address().value(), 0));
-            socket.connect(new InetSocketAddress(request.address(), request.port()), AGENT_TIMEOUT_MILLIS);
-            socket.setSoTimeout(AGENT_TIMEOUT_MILLIS);
-            socket.getOutputStream().write(request.question().getBytes(StandardCharsets.US_ASCII));
-            var answer = new String(socket.getInputStream().readNBytes(ANSWER_BYTES), StandardCharsets.US_ASCII);
-            return now.leader()
-                    .filter(leader -> answer.endsWith("\n" + leader.value()))
-                    .isPresent();
-        } catch (IOException silent) {
-            return false;
-        }
+        var response = AgentCheck.get(now.config(), member, ServiceMembers.ASKS_WHO_POOLS_FOR_THE_LEADER);
+        return now.leader()
+                .filter(leader -> response.endsWith("\n" + leader.value()))
+                .isPresent();
     }
 
     /** A handshake with the server's own port tells a lost host from a silent agent. Its answer counts in the next round. */

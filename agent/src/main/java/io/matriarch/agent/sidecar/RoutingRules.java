@@ -10,6 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Decides which of HAProxy's sessions end, and where new ones go while no member passes its check. A failed check alone ends none, because it
@@ -27,6 +30,8 @@ record RoutingRules(
         Set<InstanceId> informed) {
 
     private static final int STATUS_COLUMN = 17;
+    private static final int WEIGHT_COLUMN = 18;
+    private static final int BACKUP_COLUMN = 20;
     private static final int CHECK_COLUMN = 36;
     private static final int CODE_COLUMN = 37;
 
@@ -35,9 +40,16 @@ record RoutingRules(
      *
      * @param id backend/server
      * @param check the result of the last check, such as L4TOUT, L7OK, L7OKC for a 404 or L7STS for a 503
+     * @param share how it takes part in the balancing
      */
     record Server(
-            String id, ServiceSpec service, InstanceId member, InetSocketAddress address, String status, String check) {
+            String id,
+            ServiceSpec service,
+            InstanceId member,
+            InetSocketAddress address,
+            String status,
+            String check,
+            Share share) {
 
         boolean passes() {
             return status.startsWith("UP") && check.equals("L7OK");
@@ -60,6 +72,14 @@ record RoutingRules(
         boolean isSuspect() {
             return mayBeUnreachable() || check.equals("L7STS") || check.equals("L7OKC");
         }
+    }
+
+    /** Which new sessions a server that is up gets. */
+    enum Share {
+        ACTIVE,
+        BACKUP,
+        /** Its weight is 0. */
+        NONE
     }
 
     /** As long as a decider waits for a silent agent: 20 s at the default {@code pg_rto}. */
@@ -87,7 +107,10 @@ record RoutingRules(
                                 member.instance(),
                                 new InetSocketAddress(member.address().value(), Haproxy.port(situation, service)),
                                 row[STATUS_COLUMN],
-                                check(situation, service, row))));
+                                check(situation, service, row),
+                                row[WEIGHT_COLUMN].equals("0")
+                                        ? Share.NONE
+                                        : row[BACKUP_COLUMN].equals("1") ? Share.BACKUP : Share.ACTIVE)));
             }
         }
         return servers;
@@ -96,7 +119,7 @@ record RoutingRules(
     /** HAProxy takes a pooler's 404 for a failure if its server is marked down already, as after a silence of its agent. */
     private static String check(Situation situation, ServiceSpec service, String[] row) {
         var check = row[CHECK_COLUMN].replace("* ", "");
-        return check.equals("L7STS") && row[CODE_COLUMN].equals("404") && Haproxy.isPooled(situation, service)
+        return check.equals("L7STS") && row[CODE_COLUMN].equals("404") && Haproxy.keepsSessionsOn404(situation, service)
                 ? "L7OKC"
                 : check;
     }
@@ -146,6 +169,32 @@ record RoutingRules(
                         !expired.contains(server.id()) && !server.status().matches("(MAINT|DRAIN).*"))
                 .map(Server::member)
                 .findFirst();
+    }
+
+    /** By the suffix of each service, the members that get its new sessions. HAProxy uses only the first of its backups. */
+    SortedMap<String, List<InstanceId>> targets() {
+        var targets = new TreeMap<String, List<InstanceId>>();
+        for (var service : situation.config().settings().around().services()) {
+            var active = up(service, Share.ACTIVE).toList();
+            targets.put(
+                    service.suffix(),
+                    active.isEmpty()
+                            ? up(service, Share.BACKUP)
+                                    .findFirst()
+                                    .or(() -> fallback(service).filter(_ -> Haproxy.hasFallback(service)))
+                                    .stream()
+                                    .toList()
+                            : active);
+        }
+        return targets;
+    }
+
+    private Stream<InstanceId> up(ServiceSpec service, Share share) {
+        return servers.stream()
+                .filter(server -> server.service().equals(service)
+                        && server.share() == share
+                        && server.status().startsWith("UP"))
+                .map(Server::member);
     }
 
     private boolean isPrimary(Server server) {

@@ -8,7 +8,13 @@ import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.server.PoolerVersion;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.host.MemberStatus;
 import io.matriarch.protocol.spec.PoolMode;
+import io.matriarch.protocol.spec.PoolerSpec;
+import io.matriarch.runtime.Deadline;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -21,7 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +43,11 @@ public final class SidecarKeeper implements AutoCloseable {
 
     private static final Duration BETWEEN_LOOKS_AT_EXPORTER = Duration.ofMinutes(1);
 
+    /** After a change of primary, the clients that were held get the processors before any other sidecar is rendered, checked or reloaded. */
+    private static final Duration CLIENTS_FIRST = Duration.ofSeconds(1);
+
+    private static final Duration SERVER_FIRST = Duration.ofSeconds(20);
+
     private final Path directory;
     private final OsAccount account;
     private final Waiting waiting;
@@ -45,11 +58,18 @@ public final class SidecarKeeper implements AutoCloseable {
     private final FormerPrimaryProbe formerPrimary;
     private final Routing routing;
     private final AccessWatch access;
-    private Optional<PoolerVersion> pooler = Optional.empty();
-    private Optional<HaproxyVersion> haproxy = Optional.empty();
+    private final Detour detour;
+    private volatile Optional<PoolerVersion> pooler = Optional.empty();
+    private volatile Optional<HaproxyVersion> haproxy = Optional.empty();
     private volatile List<String> collectors = List.of();
     private Optional<Situation> situation = Optional.empty();
-    private List<Sidecar> directed = List.of();
+    private List<Sidecar> poolers = List.of();
+    private List<Sidecar> others = List.of();
+    /** What {@link #others} were rendered from. */
+    private List<Object> renderedFrom = List.of();
+
+    private Deadline othersWait;
+    private Optional<Deadline> serverFirst = Optional.empty();
     private boolean readOnly;
     private boolean draining;
 
@@ -81,9 +101,11 @@ public final class SidecarKeeper implements AutoCloseable {
         this.sockets = new RecentSockets(waiting.ticker());
         this.formerPrimary = new FormerPrimaryProbe(waiting.ticker());
         this.routing = new Routing(directory.resolve("haproxy"), waiting.ticker(), formerPrimary);
+        this.detour = new Detour(waiting, this::redirect);
+        this.othersWait = waiting.deadline(Duration.ZERO);
     }
 
-    /** Runs three programs, for which a new agent has no time before it has resumed the lease. */
+    /** Of the installed programs. It runs three, for which a new agent has no time before it has resumed the lease. */
     private void findVersions() {
         var commands = new Commands(account, Path.of("/"));
         this.pooler = PoolerVersion.installed(commands);
@@ -113,17 +135,64 @@ public final class SidecarKeeper implements AutoCloseable {
                             directory,
                             account,
                             this::current,
-                            pooler.filter(PoolerVersion::tracksPreparedStatements)
+                            () -> pooler.filter(PoolerVersion::tracksPreparedStatements)
                                     .isPresent())::run));
         }
-        if (next.betweenLeaders() && situation.filter(Situation::betweenLeaders).isEmpty()) {
-            Pgbouncer.ofRemotePrimary(next).ifPresent(formerPrimary::start);
-        }
+        situation.ifPresent(before -> noteChanges(before, next));
         situation = Optional.of(next);
         routing.consider(next);
-        var transactions = next.config().settings().around().pooler().filter(spec -> spec.mode() != PoolMode.SESSION);
-        troubles.tell("PgBouncer's version", transactions.flatMap(_ -> pooler).flatMap(PoolerVersion::advice));
         direct(next);
+    }
+
+    private void noteChanges(Situation before, Situation next) {
+        if (next.betweenLeaders() && !before.betweenLeaders()) {
+            Pgbouncer.ofRemotePrimary(next).ifPresent(formerPrimary::start);
+        }
+        if (next.succession()
+                .filter(change -> !change.isSwitchover() && !change.successor().equals(next.leader()))
+                .filter(change -> !before.succession().map(Succession::epoch).equals(Optional.of(change.epoch())))
+                .isPresent()) {
+            checkReplacedPrimary(next);
+        }
+        if (before.leader().isPresent() && !before.leader().equals(next.leader())) {
+            othersWait = waiting.deadline(CLIENTS_FIRST);
+            Thread.startVirtualThread(() -> {
+                waiting.until(waiting.deadline(CLIENTS_FIRST), CLIENTS_FIRST, () -> false);
+                redirect();
+            });
+        }
+        // One that is promoted as the last resort has to serve at once.
+        var self = Optional.of(next.config().instance());
+        if (isDrained(before)
+                && !isDrained(next)
+                && !next.leader().equals(self)
+                && next.succession().isEmpty()) {
+            workers.values().forEach(SidecarWorker::restartIfReplaced);
+        }
+    }
+
+    private static boolean isDrained(Situation now) {
+        return Member.statusIn(now.config()).equals(Optional.of(MemberStatus.STOPPED));
+    }
+
+    /** One that is reachable keeps its sessions, because its pooler passes them on. */
+    private void checkReplacedPrimary(Situation now) {
+        var config = now.config();
+        var port = config.settings()
+                .around()
+                .pooler()
+                .map(PoolerSpec::leaderPort)
+                .orElse(config.settings().port());
+        now.leader()
+                .filter(primary -> !primary.equals(config.instance()) && !config.keepsHandsOff())
+                .flatMap(primary -> Member.of(primary, config.members()))
+                .ifPresent(primary -> Thread.startVirtualThread(() -> {
+                    if (FormerPrimaryProbe.isLost(
+                            new InetSocketAddress(primary.address().value(), port))) {
+                        routing.lose(primary.instance());
+                        redirect();
+                    }
+                }));
     }
 
     /** The exporter's flags depend on its version, which can change while the agent runs. */
@@ -161,9 +230,21 @@ public final class SidecarKeeper implements AutoCloseable {
     }
 
     private void direct(Situation next) {
+        poolers = next.retired() ? List.of() : Pgbouncer.of(withDrain(next), detour.follow(next), access.current());
+        var transactions = next.config().settings().around().pooler().filter(spec -> spec.mode() != PoolMode.SESSION);
+        troubles.tell("PgBouncer's version", transactions.flatMap(_ -> pooler).flatMap(PoolerVersion::advice));
+        var inputs = List.<Object>of(next.config(), next.leader(), next.retired(), haproxy, collectors);
+        if (!inputs.equals(renderedFrom) && (next.retired() || othersWait.hasPassed())) {
+            var quietFilter = haproxy.map(HaproxyVersion::takesFilter).orElse(true);
+            others = next.retired() ? List.of() : Entourage.withoutPoolers(next, quietFilter, collectors);
+            renderedFrom = inputs;
+        } else if (!inputs.equals(renderedFrom)) {
+            // HAProxy's orders name the former primary.
+            others = others.stream().map(Sidecar::untold).toList();
+            renderedFrom = List.of();
+        }
         var wanted = new TreeMap<String, Sidecar>();
-        directed = wanted(next);
-        directed.forEach(sidecar -> wanted.put(sidecar.name(), sidecar));
+        Stream.concat(poolers.stream(), others.stream()).forEach(sidecar -> wanted.put(sidecar.name(), sidecar));
         wanted.keySet().forEach(this::worker);
         workers.forEach((name, worker) -> {
             worker.suspend(next.config().keepsHandsOff());
@@ -174,7 +255,7 @@ public final class SidecarKeeper implements AutoCloseable {
     /** A pool tells clients the parameters of its first server connection until RECONNECT, also {@code default_transaction_read_only}. */
     public synchronized void considerReadOnly(boolean now) {
         if (readOnly && !now) {
-            for (var sidecar : directed) {
+            for (var sidecar : poolers) {
                 if (sidecar.reload() instanceof Reload.Console console) {
                     Thread.startVirtualThread(
                             () -> reconnect(directory.resolve(sidecar.name()).resolve(console.socket())));
@@ -217,7 +298,7 @@ public final class SidecarKeeper implements AutoCloseable {
     /** How many transactions the paused poolers still have; empty until all have been paused. A session in session pooling does not count. */
     public OptionalInt pooledTransactions() {
         var count = 0;
-        for (var entry : poolers().entrySet()) {
+        for (var entry : poolersByWorker().entrySet()) {
             var sidecar = entry.getValue();
             if (sidecar.orders().contains("PAUSE") && sidecar.reload() instanceof Reload.Console console) {
                 if (!entry.getKey().isAt(sidecar)) {
@@ -239,18 +320,40 @@ public final class SidecarKeeper implements AutoCloseable {
         return OptionalInt.of(count);
     }
 
+    /**
+     * Whether the first {@link #consider} may be put off. After a boot the server gets the processors first, while clients use the other hosts.
+     * Sidecars that run must follow the cluster at once.
+     */
+    public synchronized boolean mayWait(boolean serverIsOnItsWay) {
+        if (serverFirst.isEmpty()) {
+            var anyRuns = leftBehind().stream().anyMatch(name -> SidecarProcess.runsIn(directory.resolve(name)));
+            serverFirst = Optional.of(waiting.deadline(anyRuns ? Duration.ZERO : SERVER_FIRST));
+        }
+        return serverIsOnItsWay && !serverFirst.get().hasPassed();
+    }
+
     /** Whether {@link #consider} has been called. */
     public synchronized boolean hasBegun() {
         return situation.isPresent();
     }
 
-    private List<Sidecar> wanted(Situation now) {
-        return Entourage.of(
-                withDrain(now),
-                pooler.filter(PoolerVersion::tracksPreparedStatements).isPresent(),
-                haproxy.map(HaproxyVersion::takesFilter).orElse(true),
-                collectors,
-                access.current());
+    /**
+     * Whether this member's pooler serves the clients from its own primary, or holds them as the successor of that epoch. Empty if
+     * no such pooler is kept here.
+     */
+    public synchronized Optional<Boolean> takesClientsIn(Epoch epoch) {
+        return poolers.stream()
+                .filter(wanted -> wanted.name().equals(Pgbouncer.OF_LEADER)
+                        && !current().config().keepsHandsOff())
+                .findFirst()
+                .flatMap(wanted -> worker(wanted.name())
+                        .taken()
+                        .map(taken -> detour.takesClientsIn(epoch) && taken.isConfiguredAs(wanted)));
+    }
+
+    /** By service, the members to which this host's HAProxy sends new sessions; empty if that is unknown. Takes no lock. */
+    public Optional<SortedMap<String, List<InstanceId>>> serviceTargets() {
+        return routing.targets();
     }
 
     /**
@@ -259,20 +362,18 @@ public final class SidecarKeeper implements AutoCloseable {
      */
     public void settle(Duration patience) {
         var deadline = waiting.deadline(patience);
-        var poolers = poolers();
+        var wanted = poolersByWorker();
         waiting.until(
                 deadline,
                 BETWEEN_LOOKS_AT_POOLERS,
-                () -> poolers.entrySet().stream()
-                        .allMatch(pooler -> pooler.getKey().isAt(pooler.getValue())));
+                () -> wanted.entrySet().stream()
+                        .allMatch(entry -> entry.getKey().isAt(entry.getValue())));
     }
 
-    private synchronized Map<SidecarWorker, Sidecar> poolers() {
-        Map<SidecarWorker, Sidecar> poolers = new LinkedHashMap<>();
-        directed.stream()
-                .filter(sidecar -> sidecar.reload() instanceof Reload.Console)
-                .forEach(sidecar -> poolers.put(worker(sidecar.name()), sidecar));
-        return poolers;
+    private synchronized Map<SidecarWorker, Sidecar> poolersByWorker() {
+        Map<SidecarWorker, Sidecar> byWorker = new LinkedHashMap<>();
+        poolers.forEach(sidecar -> byWorker.put(worker(sidecar.name()), sidecar));
+        return byWorker;
     }
 
     private SidecarWorker worker(String name) {
@@ -283,7 +384,11 @@ public final class SidecarKeeper implements AutoCloseable {
                     new SidecarPorts(name, directory, sockets),
                     routing,
                     waiting.ticker(),
-                    troubles);
+                    troubles,
+                    () -> Thread.startVirtualThread(() -> {
+                        findVersions();
+                        redirect();
+                    }));
             threads.add(Thread.ofVirtual().name(name).start(worker));
             return worker;
         });

@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.server.PoolerVersion;
 import io.matriarch.agent.postgres.internal.server.ProcessExit;
 import io.matriarch.agent.postgres.internal.server.ProgramPath;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
@@ -18,13 +19,16 @@ import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,6 +68,7 @@ final class SidecarProcess {
     private final Waiting waiting;
     private final FormerPrimaryProbe formerPrimary;
     private Optional<Processes.Stat> process = Optional.empty();
+    private Optional<String> notApplied = Optional.empty();
 
     SidecarProcess(String name, Path directory, OsAccount account, Waiting waiting, FormerPrimaryProbe formerPrimary) {
         this.name = name;
@@ -78,6 +83,10 @@ final class SidecarProcess {
         return Files.exists(directory.resolve("process"))
                 || (Files.isDirectory(directory.resolve(CANDIDATE))
                         && !Processes.in(directory).isEmpty());
+    }
+
+    static boolean runsIn(Path directory) {
+        return !Processes.in(directory).isEmpty();
     }
 
     /**
@@ -131,26 +140,68 @@ final class SidecarProcess {
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
             account.own(directory);
         }
-        for (var file : files(sidecar).entrySet()) {
-            write(candidate.resolve(file.getKey()), file.getValue());
-        }
-        var complaint = sidecar.check().isEmpty() ? Optional.<String>empty() : complaint(sidecar, candidate);
-        if (complaint.isEmpty()) {
-            for (var file : sidecar.files().keySet()) {
-                Files.move(
-                        candidate.resolve(file),
-                        home.resolve(file),
-                        StandardCopyOption.ATOMIC_MOVE,
-                        StandardCopyOption.REPLACE_EXISTING);
+        var files = files(sidecar);
+        if (!sidecar.check().isEmpty()) {
+            for (var file : files.entrySet()) {
+                write(candidate.resolve(file.getKey()), file.getValue());
+            }
+            var complaint = complaint(sidecar, candidate);
+            if (complaint.isPresent()) {
+                return complaint;
             }
         }
-        return complaint;
+        for (var file : files.entrySet()) {
+            // Each takes time while clients wait.
+            if (!isInPlace(file.getKey(), file.getValue())) {
+                replace(file.getKey(), file.getValue());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** In one step. Without a free inode it overwrites the file, because the pooler of a full disk still has to pass its clients on. */
+    private void replace(String file, String text) throws IOException {
+        var next = home.resolve(CANDIDATE).resolve(file);
+        try {
+            write(next, text);
+        } catch (IOException full) {
+            try (var channel =
+                    FileChannel.open(home.resolve(file), StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+                var bytes = StandardCharsets.UTF_8.encode(text);
+                while (bytes.hasRemaining()) {
+                    channel.write(bytes);
+                }
+                channel.truncate(channel.position());
+                return;
+            } catch (IOException too) {
+                full.addSuppressed(too);
+                throw full;
+            }
+        }
+        Files.move(next, home.resolve(file), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private boolean isInPlace(String file, String text) {
+        try {
+            return Files.readString(home.resolve(file)).equals(text);
+        } catch (IOException missing) {
+            return false;
+        }
     }
 
     private SortedMap<String, String> files(Sidecar sidecar) throws IOException {
-        return sidecar.reload() instanceof Reload.Console pooler && isAlive()
-                ? new PoolerReload(sidecar, console(pooler).ask("SHOW DATABASES")).files()
-                : sidecar.files();
+        if (!(sidecar.reload() instanceof Reload.Console pooler)) {
+            return sidecar.files();
+        }
+        if (!isAlive()) {
+            return PoolerVersion.installed(new Commands(account, Path.of("/")))
+                    .map(installed -> PoolerReload.forVersion(installed, sidecar.files()))
+                    .orElseThrow(() -> new IOException("`pgbouncer --version` has failed"));
+        }
+        var answers = console(pooler).askAll(List.of("SHOW VERSION", "SHOW DATABASES"));
+        var running = PoolerVersion.parse(answers.getFirst().toString())
+                .orElseThrow(() -> new IOException("the console does not show its version"));
+        return PoolerReload.forVersion(running, new PoolerReload(sidecar, answers.getLast()).files());
     }
 
     private Optional<String> complaint(Sidecar sidecar, Path candidate) {
@@ -186,17 +237,21 @@ final class SidecarProcess {
         Commands.sanitize(builder.environment());
         builder.environment().putAll(sidecar.environment());
         process = Processes.alive(builder.start().pid());
-        note(sidecar.fingerprint());
+        notApplied = Optional.empty();
+        noteInForce(sidecar);
+    }
+
+    /** The next agent repeats a reload that was not applied whole. */
+    private void noteInForce(Sidecar sidecar) throws IOException {
+        note(notApplied.isPresent() ? RELOADING : sidecar.fingerprint());
     }
 
     private void note(String fingerprint) throws IOException {
         if (process.isPresent()) {
-            // Replaced in one step, because the next agent terminates a process that has no note.
-            var next = home.resolve("process.new");
-            write(
-                    next,
+            // The next agent terminates a process that has no note.
+            replace(
+                    "process",
                     "%d %d %s%n".formatted(process.get().pid(), process.get().startedTicks(), fingerprint));
-            Files.move(next, home.resolve("process"), StandardCopyOption.ATOMIC_MOVE);
         }
     }
 
@@ -253,7 +308,7 @@ final class SidecarProcess {
                     console(pooler),
                     waiting,
                     address -> !silent.contains(address) || formerPrimary.isReachable(address));
-            note(sidecar.fingerprint());
+            noteInForce(sidecar);
         }
     }
 
@@ -295,18 +350,68 @@ final class SidecarProcess {
                 tell(sidecar);
             }
         }
-        note(sidecar.fingerprint());
+        noteInForce(sidecar);
         return Optional.empty();
     }
 
     private void reloadPooler(Sidecar sidecar, PoolerConsole console) throws IOException {
         note(RELOADING);
         try {
-            console.tell(new PoolerReload(sidecar, console.ask("SHOW DATABASES")).commands());
-            StaleServerConnections.close(console, waiting, formerPrimary);
+            var holds = sidecar.orders().contains(Pgbouncer.HOLD);
+            var commands = new ArrayList<>(holds ? sidecar.orders() : List.of());
+            commands.addAll(new PoolerReload(sidecar, console.ask("SHOW DATABASES")).commands());
+            var logged = Files.exists(log()) ? Files.size(log()) : 0;
+            console.tell(commands);
+            var loaded = new PoolerReadBack(Files.readString(home.resolve(Pgbouncer.CONFIGURATION)));
+            var answers = console.askAll(List.of("SHOW DATABASES", "SHOW CONFIG"));
+            // Resumed with another server, it could send writes to a standby.
+            loaded.requireServers(answers.getFirst());
+            notApplied = loaded.differences(answers.getLast())
+                    .or(() -> PoolerReadBack.failureIn(said(logged)))
+                    .map(what -> "%s has not applied %s".formatted(name, what));
+            if (!holds) {
+                console.tell(sidecar.orders());
+            }
         } catch (SocketTimeoutException unknown) {
             // After a mere silence the worker would assume that the former configuration still holds.
             throw new IOException(unknown.getMessage(), unknown);
+        }
+    }
+
+    /** The settings that the last reload of a pooler has left as they were. */
+    Optional<String> notApplied() {
+        return notApplied;
+    }
+
+    /**
+     * To be called when a pooler serves its clients again. Before that, the timeout which closes the connections would disconnect those that it
+     * holds.
+     */
+    void closeStaleServers(Sidecar sidecar) throws IOException {
+        if (sidecar.reload() instanceof Reload.Console pooler
+                && sidecar.orders().contains(Pgbouncer.RESUME)) {
+            var stale = StaleServerConnections.toFormerPrimary(console(pooler), waiting, formerPrimary);
+            if (stale.exist()) {
+                note(RELOADING);
+                try {
+                    stale.close();
+                } catch (SocketTimeoutException unknown) {
+                    throw new IOException(unknown.getMessage(), unknown);
+                }
+                noteInForce(sidecar);
+            }
+        }
+    }
+
+    /** Whether the file of the running program has been replaced or removed, as by an upgrade of its package. */
+    boolean isProgramReplaced() {
+        try {
+            return process.isPresent()
+                    && Files.readSymbolicLink(Path.of("/proc/" + process.get().pid() + "/exe"))
+                            .toString()
+                            .endsWith(" (deleted)");
+        } catch (IOException exited) {
+            return false;
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,8 @@ final class SidecarWorker implements Runnable {
     private final Routing routing;
     private final Ticker ticker;
     private final Troubles troubles;
+    private final Runnable programReplaced;
+    private final AtomicBoolean restartsIfReplaced = new AtomicBoolean();
     private final LinkedBlockingQueue<Optional<Sidecar>> wishes = new LinkedBlockingQueue<>();
     private final Semaphore wakeups = new Semaphore(0);
     private final AtomicReference<List<InetSocketAddress>> silentPeers = new AtomicReference<>(List.of());
@@ -40,6 +43,7 @@ final class SidecarWorker implements Runnable {
     private long portsCheckedNanos;
     private long probedNanos;
     private boolean exitIsWatched;
+    private boolean isReplaced;
     private boolean announcedNoFormerWorkers;
 
     SidecarWorker(
@@ -48,7 +52,9 @@ final class SidecarWorker implements Runnable {
             SidecarPorts ports,
             Routing routing,
             Ticker ticker,
-            Troubles troubles) {
+            Troubles troubles,
+            Runnable programReplaced) {
+        this.programReplaced = programReplaced;
         this.name = name;
         this.process = process;
         this.ports = ports;
@@ -71,6 +77,11 @@ final class SidecarWorker implements Runnable {
         silentPeers.set(peers);
     }
 
+    /** With its next step it restarts a process whose program has been replaced. */
+    void restartIfReplaced() {
+        restartsIfReplaced.set(true);
+    }
+
     /** While it is suspended it starts, stops and reloads nothing. */
     void suspend(boolean on) {
         suspended = on;
@@ -91,6 +102,10 @@ final class SidecarWorker implements Runnable {
                     step();
                 }
                 troubles.tell(name, upkeep.trouble());
+                troubles.tell(
+                        "the configuration of " + name,
+                        process.notApplied().filter(_ -> upkeep.taken().isPresent()));
+                reportReplacedProgram();
                 reportSharedPort();
                 if (wakeups.tryAcquire(pauseNanos(), TimeUnit.NANOSECONDS)) {
                     wakeups.drainPermits();
@@ -128,6 +143,20 @@ final class SidecarWorker implements Runnable {
         }
     }
 
+    private void reportReplacedProgram() {
+        var wasReplaced = isReplaced;
+        isReplaced = process.isProgramReplaced();
+        troubles.tell(
+                "the program of " + name,
+                Optional.of(
+                                "the running %s is no longer the installed one; `matriarch host maintain` restarts it, with --reboot if no other member can lead"
+                                        .formatted(name))
+                        .filter(_ -> isReplaced));
+        if (isReplaced && !wasReplaced) {
+            programReplaced.run();
+        }
+    }
+
     private boolean isToBeTold() {
         return !suspended && upkeep.next(wanted, true, ticker.nanos()) == Move.TELL;
     }
@@ -136,6 +165,11 @@ final class SidecarWorker implements Runnable {
     boolean isAt(Sidecar sidecar) {
         var taken = upkeep.taken();
         return taken.isEmpty() || taken.get().equals(sidecar);
+    }
+
+    /** Empty if no process has taken over a configuration. */
+    Optional<Sidecar> taken() {
+        return upkeep.taken();
     }
 
     /** Whether it is as it shall be, for whoever waits for its end. */
@@ -157,6 +191,11 @@ final class SidecarWorker implements Runnable {
             upkeep = upkeep.failed("%s exited: %s".formatted(name, process.lastWords()), ticker.nanos());
         }
         var move = upkeep.next(wanted, alive, ticker.nanos());
+        if (restartsIfReplaced.getAndSet(false) && process.isProgramReplaced()) {
+            upkeep = upkeep.troubled(name + " restarts with its new program");
+            troubles.tell(name, upkeep.trouble());
+            move = Move.STOP;
+        }
         try {
             carryOut(move);
         } catch (SocketTimeoutException silence) {
@@ -207,9 +246,13 @@ final class SidecarWorker implements Runnable {
         try {
             if (routes()) {
                 routing.round();
+                return;
             }
         } catch (IOException reportedByTheProbe) {
             LOG.debug("cannot check the sessions of {}: {}", name, reportedByTheProbe.getMessage());
+        }
+        if (name.equals(Haproxy.NAME)) {
+            routing.forgetTargets();
         }
     }
 
@@ -220,6 +263,7 @@ final class SidecarWorker implements Runnable {
             case TELL -> {
                 if (process.tell(wanted.orElseThrow())) {
                     upkeep = upkeep.following(wanted.orElseThrow());
+                    process.closeStaleServers(wanted.orElseThrow());
                 }
             }
             case RELOAD -> {
@@ -234,6 +278,7 @@ final class SidecarWorker implements Runnable {
                     upkeep = process.reload(sidecar)
                             .map(why -> upkeep.staying(sidecar, why, ticker.nanos()))
                             .orElseGet(() -> upkeep.following(sidecar));
+                    process.closeStaleServers(sidecar);
                 }
             }
             case STOP -> {

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param serverAway whether the server here has ended, or starts, and may be back in a moment; empty when that cannot be told
  * @param retired whether the instance is to rest: nothing runs around it then
  * @param otherSite the pooler to which a standby leader passes the primary's clients
+ * @param succession present until the next primary is known to accept writes
  */
 public record Situation(
         AgentConfig config,
@@ -20,7 +21,19 @@ public record Situation(
         boolean betweenLeaders,
         Optional<Boolean> serverAway,
         boolean retired,
-        Optional<UpstreamSpec> otherSite) {
+        Optional<UpstreamSpec> otherSite,
+        Optional<Succession> succession) {
+
+    /** Without a successor. */
+    public Situation(
+            AgentConfig config,
+            Optional<InstanceId> leader,
+            boolean betweenLeaders,
+            Optional<Boolean> serverAway,
+            boolean retired,
+            Optional<UpstreamSpec> otherSite) {
+        this(config, leader, betweenLeaders, serverAway, retired, otherSite, Optional.empty());
+    }
 
     /** In a cluster that passes no clients on. */
     public Situation(
@@ -40,6 +53,7 @@ public record Situation(
                 betweenLeaders,
                 serverAway.or(before::serverAway),
                 retired,
-                leader.isPresent() ? otherSite : otherSite.or(before::otherSite));
+                leader.isPresent() ? otherSite : otherSite.or(before::otherSite),
+                succession);
     }
 }

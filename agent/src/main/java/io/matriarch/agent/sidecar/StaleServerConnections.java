@@ -58,22 +58,23 @@ final class StaleServerConnections {
         this.reloadedNanos = waiting.ticker().nanos();
     }
 
-    /**
-     * To be called right after {@code RELOAD}.
-     *
-     * @throws IOException if settings may have been left changed; the next {@code RELOAD} resets them
-     */
-    static void close(PoolerConsole console, Waiting waiting, FormerPrimaryProbe probe) throws IOException {
-        new StaleServerConnections(console, waiting, probe::canFinishTransactions, true).closeAll();
+    /** To be called right after {@code RELOAD} and {@code RESUME}. */
+    static StaleServerConnections toFormerPrimary(PoolerConsole console, Waiting waiting, FormerPrimaryProbe probe) {
+        return new StaleServerConnections(console, waiting, probe::canFinishTransactions, true);
     }
 
-    /** The same at any time, as in a partition that leads to no failover. */
+    /** Closes those to any unreachable host, as in a partition that leads to no failover. */
     static void closeAlsoToPrimary(PoolerConsole console, Waiting waiting, Predicate<InetSocketAddress> reachable)
             throws IOException {
-        new StaleServerConnections(console, waiting, reachable, false).closeAll();
+        new StaleServerConnections(console, waiting, reachable, false).close();
     }
 
-    private void closeAll() throws IOException {
+    boolean exist() throws IOException {
+        return !affectedDatabases().isEmpty();
+    }
+
+    /** @throws IOException if settings may have been left changed; the next {@code RELOAD} resets them */
+    void close() throws IOException {
         var affected = affectedDatabases();
         if (affected.isEmpty()) {
             return;

@@ -64,7 +64,7 @@ record Upkeep(
         }
         var due = nowNanos - notBeforeNanos >= 0;
         if (!alive) {
-            return due ? Move.START : Move.NOTHING;
+            return due && !wanted.get().orders().contains(Pgbouncer.HOLD) ? Move.START : Move.NOTHING;
         }
         if (silences >= MOST_SILENCES) {
             return Move.STOP;
@@ -142,6 +142,12 @@ record Upkeep(
                 silences,
                 silentSinceNanos,
                 Optional.of(what));
+    }
+
+    /** That is reported until the next process answers. */
+    Upkeep troubled(String why) {
+        return new Upkeep(
+                taken, refused, failures, notBeforeNanos, sinceNanos, silences, silentSinceNanos, Optional.of(why));
     }
 
     /** It could not be started, or has ended by itself. */

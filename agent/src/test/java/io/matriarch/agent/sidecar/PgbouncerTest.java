@@ -1,8 +1,10 @@
 package io.matriarch.agent.sidecar;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.matriarch.agent.postgres.PasswordLookup;
+import io.matriarch.agent.postgres.internal.server.PoolerVersion;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Member;
@@ -24,7 +26,9 @@ import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -179,6 +183,32 @@ class PgbouncerTest {
             assertThat(line(sidecar, "pgbouncer.ini", "auth_query")).endsWith(" = " + PasswordLookup.QUERY);
             assertThat(line(sidecar, "users.txt", "\"asker\"")).isEqualTo("\"asker\" \"may I\"");
         });
+    }
+
+    @Test
+    void aVersionGetsOnlyTheSettingsThatItKnows() {
+        var files = around(SELF, false).getLast().files();
+
+        assertThat(PoolerReload.forVersion(new PoolerVersion(1, 21), files)).isEqualTo(files);
+        assertThat(files.get(Pgbouncer.CONFIGURATION)).contains("max_prepared_statements", "peer_id", "[peers]");
+        assertThat(PoolerReload.forVersion(new PoolerVersion(1, 18), files).get(Pgbouncer.CONFIGURATION))
+                .doesNotContain("max_prepared_statements", "peer")
+                .contains("pool_mode = transaction", "unix_socket_mode");
+    }
+
+    @Test
+    void aReloadThatStoppedHalfwayIsFoundOut() {
+        var file = new PoolerReadBack(
+                "[databases]\nshop = host='10.0.0.2' port=6433 dbname='shop'\n[pgbouncer]\npool_mode = transaction\nserver_login_retry = 0.1\n");
+        var settings = List.<SortedMap<String, String>>of(
+                new TreeMap<>(Map.of("key", "pool_mode", "value", "session")),
+                new TreeMap<>(Map.of("key", "server_login_retry", "value", "0.100")));
+
+        assertThat(file.differences(settings)).contains("pool_mode = transaction");
+        assertThatIOException()
+                .isThrownBy(() -> file.requireServers(
+                        List.of(new TreeMap<>(Map.of("name", "shop", "host", "/sockets", "port", "5432")))))
+                .withMessageContaining("10.0.0.2:6433");
     }
 
     @Test

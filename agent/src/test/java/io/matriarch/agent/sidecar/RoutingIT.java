@@ -10,6 +10,7 @@ import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.BalancerSpec;
@@ -123,6 +124,23 @@ class RoutingIT {
             assertThat(answers(meanwhile)).containsOnly(CLOSED);
             assertThat(answers(connect())).containsOnly(2);
         }
+    }
+
+    @Test
+    void sessionsToALostHostEndBeforeItsChecksFail() throws Exception {
+        var sessions = connect();
+        assertThat(answers(sessions)).containsOnly(1);
+        var known = situation(1);
+        routing.lose(known.leader().orElseThrow());
+        routing.round();
+        assertThat(answers(sessions)).as("while it is still the primary").containsOnly(1);
+
+        var change = new Succession(new Epoch(2), Optional.empty(), false, false);
+        routing.lose(known.leader().orElseThrow());
+        consider(new Situation(
+                known.config(), known.leader(), true, Optional.empty(), false, Optional.empty(), Optional.of(change)));
+
+        assertThat(answers(sessions)).containsOnly(CLOSED);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.LiveInputs;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.schema.Is;
@@ -11,6 +12,7 @@ import io.matriarch.service.Routing;
 import io.matriarch.service.ServiceMembers;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An HAProxy port on every host, and the instances it routes to.
@@ -62,12 +64,13 @@ public record ServiceBody(
                 service.port(),
                 service.destinationPort(),
                 service.check(),
-                words(Routing.of(
-                        service,
-                        members,
-                        leader,
-                        well::contains,
-                        instance -> view.state().standbys().standbys().contains(instance))),
+                words(reported(service, view)
+                        .orElseGet(() -> Routing.of(
+                                service,
+                                members,
+                                leader,
+                                well::contains,
+                                instance -> view.state().standbys().standbys().contains(instance)))),
                 words(participants.stream()
                         .map(participant -> participant.member().instance())
                         .toList()),
@@ -75,6 +78,21 @@ public record ServiceBody(
                         .filter(ServiceMembers.Participant::backup)
                         .map(participant -> participant.member().instance())
                         .toList()));
+    }
+
+    /** What the HAProxy of any host does; empty if no agent reports that. */
+    private static Optional<List<InstanceId>> reported(ServiceSpec service, ClusterView view) {
+        var byHost = view.live().flatMap(LiveInputs::clients).stream()
+                .flatMap(reports -> reports.values().stream())
+                .flatMap(report -> report.targets().stream())
+                .flatMap(targets -> Stream.ofNullable(targets.get(service.suffix())))
+                .toList();
+        return Optional.of(byHost.stream()
+                        .flatMap(List::stream)
+                        .distinct()
+                        .sorted()
+                        .toList())
+                .filter(_ -> !byHost.isEmpty());
     }
 
     private static List<String> words(List<InstanceId> instances) {

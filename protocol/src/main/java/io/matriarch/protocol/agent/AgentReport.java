@@ -465,6 +465,7 @@ public record AgentReport(
                 && storage.equals(other.storage)
                 && onlyMember.equals(other.onlyMember)
                 && clients.flatMap(ClientsReport::progress).equals(other.clients.flatMap(ClientsReport::progress))
+                && clients.flatMap(ClientsReport::targets).equals(other.clients.flatMap(ClientsReport::targets))
                 && site.map(SiteReport::withoutFigures).equals(other.site.map(SiteReport::withoutFigures))
                 && postgres.saysTheSameAs(other.postgres);
     }

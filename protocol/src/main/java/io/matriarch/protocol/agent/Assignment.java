@@ -286,6 +286,7 @@ public sealed interface Assignment {
      *     Whoever was chosen would lack them
      * @param counted whether the leader has counted acknowledgements earlier in this epoch; said by nobody, the agent keeps it in mind
      * @param history what a rewind or clone may discard; without it, no commit
+     * @param succeeds whether this standby is to take over once {@code leader} has stopped in a switchover
      */
     record Follow(
             Epoch epoch,
@@ -301,8 +302,43 @@ public sealed interface Assignment {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handover,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> unlessBack,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> counted,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecordedHistory> history)
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecordedHistory> history,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> succeeds)
             implements Assignment {
+
+        /** For a standby that is no successor. */
+        public Follow(
+                Epoch epoch,
+                InstanceId leader,
+                NodeAddress leaderAddress,
+                int leaderPort,
+                boolean leaderReady,
+                Optional<SystemIdentifier> system,
+                boolean quorum,
+                Optional<Relay> relay,
+                Optional<Relay> source,
+                Optional<SharedWal> shared,
+                Optional<Boolean> handover,
+                Optional<Boolean> unlessBack,
+                Optional<Boolean> counted,
+                Optional<RecordedHistory> history) {
+            this(
+                    epoch,
+                    leader,
+                    leaderAddress,
+                    leaderPort,
+                    leaderReady,
+                    system,
+                    quorum,
+                    relay,
+                    source,
+                    shared,
+                    handover,
+                    unlessBack,
+                    counted,
+                    history,
+                    Optional.empty());
+        }
 
         /** Without a recorded history. */
         public Follow(
@@ -437,7 +473,28 @@ public sealed interface Assignment {
                     gentle,
                     late,
                     named,
-                    history);
+                    history,
+                    succeeds);
+        }
+
+        /** The same for the successor in a switchover. */
+        public Follow asSuccessor() {
+            return new Follow(
+                    epoch,
+                    leader,
+                    leaderAddress,
+                    leaderPort,
+                    leaderReady,
+                    system,
+                    quorum,
+                    relay,
+                    source,
+                    shared,
+                    handover,
+                    unlessBack,
+                    counted,
+                    history,
+                    Optional.of(true));
         }
 
         /** The same with what the journal says of the cluster's WAL. */
@@ -456,7 +513,8 @@ public sealed interface Assignment {
                     handover,
                     unlessBack,
                     counted,
-                    recorded);
+                    recorded,
+                    succeeds);
         }
     }
 

@@ -88,6 +88,20 @@ public record NamedSetting<T>(
             "Startup parameters that PgBouncer ignores instead of refusing the login. The default is always among them.",
             "a list of parameter names, such as [ search_path, options ]",
             text -> matching("[\\w., ]{0,1000}").apply(text).map(NamedSetting::words));
+    public static final NamedSetting<Boolean> POOLER_LIMITS_POOLS = declare(
+            "pgbouncer_limit_pools",
+            "",
+            "Whether all pools together are kept below `max_connections`. If not set, a new cluster does that and an existing one stays as it is.",
+            "true or false",
+            NamedSetting::flag);
+    public static final NamedSetting<Duration> REPLICA_MAX_LAG = declare(
+            "pg_replica_max_lag",
+            "",
+            "How far a standby may be behind a live primary and still get new connections of the `replica` service, or `off`. If not set, a new cluster has 30s and an existing one stays as it is.",
+            "off, or a duration from 5s to 1d",
+            text -> flag(text).equals(Optional.of(false))
+                    ? Optional.of(Duration.ZERO)
+                    : between(Duration.ofSeconds(5), Duration.ofDays(1)).apply(text));
     public static final NamedSetting<CrossZoneSync> CROSS_ZONE_SYNC = declare(
             "pg_cross_zone_sync",
             "off",
@@ -472,6 +486,8 @@ public record NamedSetting<T>(
                         FAILOVER_DELAY,
                         SWITCHOVER_DRAIN,
                         SWITCHOVER_PREWARM,
+                        POOLER_LIMITS_POOLS,
+                        REPLICA_MAX_LAG,
                         CROSS_ZONE_SYNC,
                         PREFERRED_ZONE,
                         TLS,

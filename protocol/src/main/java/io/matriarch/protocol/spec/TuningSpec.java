@@ -40,4 +40,9 @@ public record TuningSpec(Kind kind, double bufferShare) {
                 "the shared buffer ratio must be between 0 and 1, not %s",
                 bufferShare);
     }
+
+    /** The same on every machine, because a standby does not start with fewer than its primary has. */
+    public int maxConnections() {
+        return kind == Kind.TINY ? 250 : 500;
+    }
 }

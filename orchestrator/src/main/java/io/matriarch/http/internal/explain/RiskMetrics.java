@@ -133,6 +133,8 @@ public final class RiskMetrics {
             case "slots-not-ready" -> "slots";
             // The exporter's figures have alerts of their own.
             case "wraparound" -> "";
+            // It follows from the inventory alone.
+            case "pools-exceed-connections" -> "";
             case "condition", "clock-differs", "access-rule-bypassed" -> "condition";
             case "backup-old", "no-backup", "not-archived", "archive-failing", "archive-behind", "backup-damaged" ->
                 "backup";

@@ -1,23 +1,36 @@
 package io.matriarch.protocol.internal.drain;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * The clients of a server.
  *
  * @param transactions for people, the oldest first: those that a drain waits for, or without one those that have run for over a second
  * @param progress of the last {@link DrainOrder}
+ * @param targets by the suffix of each service, the members to which this host's HAProxy sends new sessions; absent if that is unknown
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
-public record ClientsReport(List<String> transactions, Optional<Progress> progress) {
+public record ClientsReport(
+        List<String> transactions, Optional<Progress> progress, Optional<SortedMap<String, List<InstanceId>>> targets) {
 
     public static final int MOST_NAMED = 10;
 
     public ClientsReport {
         transactions = List.copyOf(transactions);
+    }
+
+    public ClientsReport(List<String> transactions, Optional<Progress> progress) {
+        this(transactions, progress, Optional.empty());
+    }
+
+    @SuppressWarnings("OptionalUsedAsFieldOrParameterType") // the component
+    public ClientsReport routedTo(Optional<SortedMap<String, List<InstanceId>>> known) {
+        return new ClientsReport(transactions, progress, known);
     }
 
     /** How far the order of that operation has come. */

@@ -22,7 +22,7 @@ final class Tuning {
     /** By name, for a server that has the machine to itself. */
     static SortedMap<String, String> of(TuningSpec spec, Machine machine) {
         var buffers = Math.max(LEAST_BUFFERS, (long) (machine.memory() * spec.bufferShare()));
-        var connections = spec.kind() == Kind.TINY ? 250 : 500;
+        var connections = spec.maxConnections();
         var values = new TreeMap<String, String>();
         values.put("max_connections", Integer.toString(connections));
         values.put("shared_buffers", megabytes(buffers));

@@ -99,7 +99,7 @@ public final class Comparison {
             var report = look.get();
             // Before the leader is asked: a streaming standby would otherwise seem to be ahead of it.
             var ours = report.flatMap(this::ownPast);
-            var theirs = history.past();
+            var theirs = report.isEmpty() ? history.pastPatiently() : history.past();
             if (!(theirs instanceof Sql.Answer.Value<Fitness.Past>(var past))) {
                 return new Fit.Unknown(leader.instance() + ": " + theirs.problem());
             }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What the installed PgBouncer can do. */
+/** What a version of PgBouncer can do. */
 public record PoolerVersion(int major, int minor) {
 
     private static final Pattern VERSION = Pattern.compile("PgBouncer (\\d{1,3})\\.(\\d{1,3})");
@@ -20,7 +20,8 @@ public record PoolerVersion(int major, int minor) {
                 .flatMap(ran -> ran instanceof Commands.Ran.Exited exited ? parse(exited.output()) : Optional.empty());
     }
 
-    static Optional<PoolerVersion> parse(String output) {
+    /** Reads the output of {@code --version} or {@code SHOW VERSION}. */
+    public static Optional<PoolerVersion> parse(String output) {
         return VERSION.matcher(output)
                 .results()
                 .findFirst()

@@ -41,6 +41,7 @@ import java.util.function.Supplier;
 public final class LeaderHistory implements AutoCloseable {
 
     private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration FIRST_LOGIN = Duration.ofSeconds(10);
     private static final Duration READ = Duration.ofSeconds(30);
 
     private final Sql sql;
@@ -73,6 +74,11 @@ public final class LeaderHistory implements AutoCloseable {
     /** The first question of a comparison or a clone, so it also finds the password that this server accepts. */
     public Sql.Answer<Fitness.Past> past() {
         return login.ask(settings, () -> sql.ask(ANSWER, LeaderHistory::past));
+    }
+
+    /** The same for a rejoin. After a boot the first login is slow, and another would have to begin again. */
+    public Sql.Answer<Fitness.Past> pastPatiently() {
+        return login.ask(settings, () -> sql.ask(FIRST_LOGIN, LeaderHistory::past));
     }
 
     /** Whether pg_control names the timeline that it writes, which it does from the first checkpoint after a promotion on. */

@@ -1,0 +1,36 @@
+package io.matriarch.agent.sidecar;
+
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.Member;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+
+/** A request to another member's REST port. */
+final class AgentCheck {
+
+    private static final int TIMEOUT_MILLIS = 1_000;
+    private static final int ANSWER_BYTES = 1_024;
+
+    private AgentCheck() {}
+
+    /** The response with its status line and headers; empty without one. An agent that serves HTTPS accepts plain HTTP from a member's address. */
+    static String get(AgentConfig own, Member member, String path) {
+        var request =
+                Sidecar.Probe.http(member.address().value(), own.settings().restPort(), path);
+        try (var socket = new Socket()) {
+            socket.bind(new InetSocketAddress(own.address().value(), 0));
+            socket.connect(new InetSocketAddress(request.address(), request.port()), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.getOutputStream().write(request.question().getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readNBytes(ANSWER_BYTES), StandardCharsets.US_ASCII);
+        } catch (IOException silent) {
+            return "";
+        }
+    }
+
+    static boolean hasStatus(String response, int status) {
+        return response.startsWith("HTTP/1.1 " + status);
+    }
+}
