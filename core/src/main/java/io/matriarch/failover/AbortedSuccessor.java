@@ -7,8 +7,8 @@ import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Quorum mode: a candidate that has acquired the leader key, and whose promotion the journal does not have. */
@@ -70,10 +70,10 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
         };
     }
 
-    private Set<InstanceId> synchronousSet() {
+    private List<InstanceId> synchronousSet() {
         return seen.standbysOf(epoch())
-                .map(stored -> Set.copyOf(stored.record().current().standbys()))
-                .orElse(Set.of());
+                .map(stored -> List.copyOf(stored.record().current().standbys()))
+                .orElse(List.of());
     }
 
     /** A timeline from before the candidate stopped may not show its last commit yet. */

@@ -10,6 +10,7 @@ import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.service.internal.PoolLimits;
 import io.matriarch.text.Amounts;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -17,10 +18,10 @@ import java.util.TreeMap;
 /** Decides the keys that a new cluster gets and an existing one does not, where the inventory leaves them out, and says what follows from that. */
 final class NewClusterDefaults {
 
-    private static final Map<NamedSetting<?>, String> DEFAULTS = Map.of(
-            NamedSetting.DISK_FULL_READ_ONLY, "true",
-            NamedSetting.POOLER_LIMITS_POOLS, "true",
-            NamedSetting.REPLICA_MAX_LAG, "30s");
+    private static final List<Map.Entry<NamedSetting<?>, String>> DEFAULTS = List.of(
+            Map.entry(NamedSetting.DISK_FULL_READ_ONLY, "true"),
+            Map.entry(NamedSetting.POOLER_LIMITS_POOLS, "true"),
+            Map.entry(NamedSetting.REPLICA_MAX_LAG, "30s"));
 
     /** With fewer, writes in quorum mode wait whenever a member is down. */
     private static final int MEMBERS_FOR_QUORUM = 3;
@@ -34,10 +35,9 @@ final class NewClusterDefaults {
         inventory.clusters().forEach((name, declared) -> {
             var existing = Optional.ofNullable(current.get(name)).filter(Declarations::isThere);
             var named = new TreeMap<>(declared.spec().settings().named().orElseGet(TreeMap::new));
-            DEFAULTS.forEach(
-                    (setting, value) -> existing.map(state -> state.settings().declared(setting))
-                            .orElse(Optional.of(value))
-                            .ifPresent(decided -> named.putIfAbsent(setting.key(), decided)));
+            DEFAULTS.forEach(usual -> existing.map(state -> state.settings().declared(usual.getKey()))
+                    .orElse(Optional.of(usual.getValue()))
+                    .ifPresent(decided -> named.putIfAbsent(usual.getKey().key(), decided)));
             var settings = declared.spec().settings().withNamed(named);
             clusters.put(name, Declarations.with(declared, settings));
             fullDisk(settings)

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** Tells by a TCP handshake whether a former primary's host is reachable. The wait for a lost host can overlap the promotion. */
 final class FormerPrimaryProbe {
@@ -18,7 +18,7 @@ final class FormerPrimaryProbe {
     /** The host's kernel answers the handshake, so a slow server does not count as unreachable. */
     private static final int HANDSHAKE_MILLIS = 500;
 
-    private static final int SECOND_HANDSHAKE_MILLIS = 100;
+    private static final Duration SECOND_HANDSHAKE = Duration.ofMillis(100);
 
     /** The host may have come back after that. */
     private static final Duration VALID_FOR = Duration.ofSeconds(3);
@@ -58,9 +58,12 @@ final class FormerPrimaryProbe {
 
     /** Two handshakes a moment apart, because Linux repeats a dropped SYN only after a second. */
     static boolean isLost(InetSocketAddress address) {
-        var later = CompletableFuture.delayedExecutor(
-                SECOND_HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
-        var second = CompletableFuture.supplyAsync(() -> answers(address), later);
+        var second = CompletableFuture.supplyAsync(
+                () -> {
+                    LockSupport.parkNanos(SECOND_HANDSHAKE.toNanos());
+                    return answers(address);
+                },
+                Thread::startVirtualThread);
         return !answers(address) && !second.join();
     }
 
