@@ -42,8 +42,10 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
             return false;
         }
         if (Confirmation.followsAbortedPromotion(state) && epoch().equals(leader.epoch())) {
-            // Nobody has had the key as a primary. The journal lacks the timelines that a standby cluster has followed.
-            return false;
+            // By etcd, nobody has had the key as a primary. The journal lacks the timelines that a standby cluster has
+            // followed.
+            var own = timeline(leader.instance()).orElse(leader.timeline());
+            return others().flatMap(id -> timeline(id).stream()).anyMatch(other -> other.compareTo(own) > 0);
         }
         // One of two has followed the other, whatever etcd remembers. An emptied etcd cannot say who needed a standby.
         var promoted = others().filter(this::isOnLaterTimeline).count();

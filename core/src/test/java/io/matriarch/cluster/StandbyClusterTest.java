@@ -203,6 +203,12 @@ class StandbyClusterTest {
         var begun = (PromotionStarted) scene.recorded().getLast();
         scene.happened(new FailoverAbandoned(begun.operation(), begun.epoch(), begun.leader(), "no etcd", scene.now()));
 
+        scene.after(Duration.ofSeconds(3)).standbyAt(1, "0/3000000").onTimeline(1, 2);
+        List.of(2, 3).forEach(seq -> scene.standbyAt(seq, "0/3000000").onTimeline(seq, 3));
+        assertThat(scene.react().state().change())
+                .as("while the others are ahead of it")
+                .isEmpty();
+
         for (var round = 0; round < 2; round++) {
             scene.after(Duration.ofSeconds(3));
             List.of(1, 2, 3).forEach(seq -> scene.standbyAt(seq, "0/3000000").onTimeline(seq, 2));
