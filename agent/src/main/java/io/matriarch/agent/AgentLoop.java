@@ -211,12 +211,11 @@ final class AgentLoop {
         }
     }
 
-    /** Catalog work, the new timeline's checkpoint and the old primary's rejoin, unless commits need that member as their standby. */
+    /** The new timeline's checkpoint and the old primary's rejoin, unless commits need that member. Both run beside other work, so no stop waits. */
     private boolean canWaitForClients(ServerWork work) {
         var config = state.config();
         return (config.settings().rpoBytes() > 0 || config.members().size() > 2)
-                && (work instanceof ServerWork.Converge
-                        || work.equals(new ServerWork.Checkpoint())
+                && (work.equals(new ServerWork.Checkpoint())
                         || (work instanceof ServerWork.CheckFit
                                 && state.server().isDown()));
     }

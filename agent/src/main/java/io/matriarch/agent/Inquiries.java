@@ -45,6 +45,11 @@ record Inquiries(
     }
 
     @Override
+    public boolean hasLeader() {
+        return sync.hasLeader();
+    }
+
+    @Override
     public Optional<Instant> startedAt() {
         try {
             var lines = Files.readAllLines(lockFile);

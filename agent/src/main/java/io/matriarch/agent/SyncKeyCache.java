@@ -11,10 +11,12 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 
-/** The key {@code sync} for health checks. One caller at a time starts a read and waits briefly; the others, and all while etcd is away, get the last value. */
+/** The keys {@code sync} and {@code leader} for health checks. One caller at a time starts a read and waits briefly; the others, and all while etcd is away, get the last value. */
 final class SyncKeyCache {
 
     private static final String KEY = "sync";
+    private static final String LEADER = "leader";
+    private static final Duration LEADER_VALID_FOR = Duration.ofSeconds(5);
     private static final Duration MAX_AGE = Duration.ofSeconds(2);
     private static final Duration WAIT = Duration.ofMillis(200);
 
@@ -25,15 +27,28 @@ final class SyncKeyCache {
     private final Ticker ticker;
     private final AtomicBoolean reading = new AtomicBoolean();
     private volatile Deadline expiry;
+    private volatile Deadline leaderSeenUntil;
     private volatile Optional<StandbyRecord> last = Optional.empty();
 
     SyncKeyCache(BiFunction<List<String>, Duration, Optional<SortedMap<String, String>>> etcd, Ticker ticker) {
         this.etcd = etcd;
         this.ticker = ticker;
         expiry = Deadline.in(Duration.ZERO, ticker);
+        leaderSeenUntil = expiry;
     }
 
     Optional<StandbyRecord> get() {
+        refresh();
+        return last;
+    }
+
+    /** False while etcd is away. */
+    boolean hasLeader() {
+        refresh();
+        return !leaderSeenUntil.hasPassed();
+    }
+
+    private void refresh() {
         if (expiry.hasPassed() && reading.compareAndSet(false, true)) {
             try {
                 Thread.startVirtualThread(this::read).join(WAIT);
@@ -41,13 +56,14 @@ final class SyncKeyCache {
                 Thread.currentThread().interrupt();
             }
         }
-        return last;
     }
 
     private void read() {
         try {
-            etcd.apply(List.of(KEY), TIMEOUT)
-                    .ifPresent(keys -> last = Optional.ofNullable(keys.get(KEY)).flatMap(StandbyKey::parse));
+            etcd.apply(List.of(KEY, LEADER), TIMEOUT).ifPresent(keys -> {
+                last = Optional.ofNullable(keys.get(KEY)).flatMap(StandbyKey::parse);
+                leaderSeenUntil = Deadline.in(keys.containsKey(LEADER) ? LEADER_VALID_FOR : Duration.ZERO, ticker);
+            });
             expiry = Deadline.in(MAX_AGE, ticker);
         } finally {
             reading.set(false);

@@ -111,10 +111,7 @@ final class Answers {
      */
     static boolean lagsBehindLivePrimary(Snapshot seen, String primariesUp, Inquiry inquiry) {
         return seen.exceedsMaxLag()
-                && (primariesUp.matches("[1-9]\\d*")
-                        || (!seen.isStreaming()
-                                && !inquiry.inEtcd(List.of(ClusterAnswer.LEADER))
-                                        .isEmpty()));
+                && (primariesUp.matches("[1-9]\\d*") || (!seen.isStreaming() && inquiry.hasLeader()));
     }
 
     /** Every member takes part in failsafe mode. */

@@ -28,7 +28,7 @@ final class ClusterAnswer {
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final ObjectMapper MAPPER = new ObjectMapper();
-    static final String LEADER = "leader";
+    private static final String LEADER = "leader";
     private static final String POSITION = "xlog_location";
 
     private final Snapshot seen;

@@ -18,6 +18,11 @@ public interface Inquiry {
         return Optional.empty();
     }
 
+    /** Whether somebody held the leader key a moment ago; false if that is unknown. */
+    default boolean hasLeader() {
+        return false;
+    }
+
     /** When PostgreSQL's main process was started; empty when none runs. */
     Optional<Instant> startedAt();
 

@@ -3,20 +3,23 @@ package io.matriarch.agent.sidecar;
 import io.matriarch.agent.rest.Inquiry;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 
-/** For a REST port whose etcd has only these keys. */
+/** For a REST port whose etcd has at most a leader key. */
 final class FakeInquiry implements Inquiry {
 
-    final Map<String, String> keys = new ConcurrentHashMap<>();
+    volatile boolean hasLeader;
+
+    @Override
+    public boolean hasLeader() {
+        return hasLeader;
+    }
 
     @Override
     public SortedMap<String, String> inEtcd(List<String> names) {
-        return new TreeMap<>(keys);
+        return new TreeMap<>();
     }
 
     @Override

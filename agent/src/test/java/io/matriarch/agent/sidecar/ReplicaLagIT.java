@@ -98,7 +98,7 @@ final class ReplicaLagIT {
         start();
         assertReadsGoTo(2, 3);
 
-        etcd.keys.put("leader", "pg-lag-1");
+        etcd.hasLeader = true;
 
         assertReadsGoTo(2);
     }
