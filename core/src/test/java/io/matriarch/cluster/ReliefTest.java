@@ -26,10 +26,15 @@ class ReliefTest {
                 .react()
                 .react();
         assertThat(scene.recorded()).hasAtLeastOneElementOfType(InstanceHealthChanged.class);
-        assertThat(scene.recorded().getLast()).isInstanceOfSatisfying(SwitchoverStarted.class, started -> {
-            assertThat(started.to()).isEqualTo(instance(3));
-            assertThat(started.reason()).as("nobody has asked for it").contains("the disk is almost full on pg-test-1");
-        });
+        assertThat(scene.recorded())
+                .filteredOn(SwitchoverStarted.class::isInstance)
+                .singleElement()
+                .isInstanceOfSatisfying(SwitchoverStarted.class, started -> {
+                    assertThat(started.to()).isEqualTo(instance(3));
+                    assertThat(started.reason())
+                            .as("nobody has asked for it")
+                            .contains("the disk is almost full on pg-test-1");
+                });
     }
 
     @Test
@@ -44,10 +49,13 @@ class ReliefTest {
                 .withWalDisk(3, 50 * GIB, Optional.empty())
                 .react()
                 .react();
-        assertThat(scene.recorded().getLast()).isInstanceOfSatisfying(SwitchoverStarted.class, started -> {
-            assertThat(started.to()).isEqualTo(instance(3));
-            assertThat(started.reason()).contains("the disk is almost full on pg-test-1");
-        });
+        assertThat(scene.recorded())
+                .filteredOn(SwitchoverStarted.class::isInstance)
+                .singleElement()
+                .isInstanceOfSatisfying(SwitchoverStarted.class, started -> {
+                    assertThat(started.to()).isEqualTo(instance(3));
+                    assertThat(started.reason()).contains("the disk is almost full on pg-test-1");
+                });
     }
 
     @Test
