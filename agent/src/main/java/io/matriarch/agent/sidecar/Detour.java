@@ -1,6 +1,7 @@
 package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.sidecar.internal.failover.Succession;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.Epoch;

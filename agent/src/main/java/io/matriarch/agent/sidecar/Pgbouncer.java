@@ -5,6 +5,7 @@ import io.matriarch.agent.internal.access.PoolerHba;
 import io.matriarch.agent.postgres.AccessRules;
 import io.matriarch.agent.postgres.PasswordLookup;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.internal.server.PoolerVersion;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
 import io.matriarch.protocol.agent.Member;
@@ -55,6 +56,7 @@ final class Pgbouncer {
 
     static final int MAX_CLIENTS = 20_000;
 
+    private static final PoolerVersion OLDEST = new PoolerVersion(1, 18);
     private static final int MAX_PEER_ID = 16_383;
     /** Who belongs to one of these may see the statistics of PostgreSQL, and so those of its pooler. */
     private static final List<RoleName> WATCHERS = List.of(new RoleName("pg_monitor"), new RoleName("dbrole_admin"));
@@ -71,9 +73,19 @@ final class Pgbouncer {
         this.limits = new PoolLimits(situation.config().settings(), pooler);
     }
 
-    /** None where the cluster wants none. */
+    /** With files that every supported version reads. None where the cluster wants none. */
     static List<Sidecar> of(Situation situation) {
-        return of(situation, Optional.empty(), HostAccess.unknown());
+        return of(situation, Optional.empty(), HostAccess.unknown()).stream()
+                .map(newest -> new Sidecar(
+                        newest.name(),
+                        newest.debianPackage(),
+                        newest.command(),
+                        PoolerReload.forVersion(OLDEST, newest.files()),
+                        newest.check(),
+                        newest.reload(),
+                        newest.probe(),
+                        newest.orders()))
+                .toList();
     }
 
     /** For the newest version; see {@link PoolerReload#forVersion}. */

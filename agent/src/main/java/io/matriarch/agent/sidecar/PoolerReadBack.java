@@ -61,7 +61,7 @@ record PoolerReadBack(String configuration) {
     }
 
     private static boolean isSame(String wanted, String shown) {
-        return wanted.matches(NUMBER) && shown.matches(NUMBER)
+        return (wanted.matches(NUMBER) && shown.matches(NUMBER))
                 ? new BigDecimal(wanted).compareTo(new BigDecimal(shown)) == 0
                 : wanted.equals(shown);
     }

@@ -8,6 +8,7 @@ import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.server.PoolerVersion;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
+import io.matriarch.agent.sidecar.internal.failover.Succession;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;

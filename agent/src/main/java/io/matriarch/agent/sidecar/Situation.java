@@ -1,5 +1,6 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.sidecar.internal.failover.Succession;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.UpstreamSpec;

@@ -3,6 +3,7 @@ package io.matriarch.agent.sidecar;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.matriarch.agent.internal.access.HostAccess;
 import io.matriarch.agent.postgres.PasswordLookup;
 import io.matriarch.agent.postgres.internal.server.PoolerVersion;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -187,7 +188,10 @@ class PgbouncerTest {
 
     @Test
     void aVersionGetsOnlyTheSettingsThatItKnows() {
-        var files = around(SELF, false).getLast().files();
+        var situation = new Situation(config(Optional.empty()), Optional.of(SELF), false, Optional.empty(), false);
+        var files = Pgbouncer.of(situation, Optional.empty(), HostAccess.unknown())
+                .getLast()
+                .files();
 
         assertThat(PoolerReload.forVersion(new PoolerVersion(1, 21), files)).isEqualTo(files);
         assertThat(files.get(Pgbouncer.CONFIGURATION)).contains("max_prepared_statements", "peer_id", "[peers]");

@@ -142,15 +142,17 @@ final class PoolerLoginsIT {
             // Pools that had been freed would now be reused, each for the other user.
             assertBothUsersAreServed();
             assertThat(releaseLogins()).isEqualTo(USERS);
-            assertThat(show("SERVERS"))
-                    .allSatisfy(row -> assertThat(row)
-                            .containsEntry("addr", NEW_PRIMARY.address().value()));
+            asserting(
+                    LIMIT,
+                    () -> assertThat(show("SERVERS"))
+                            .allSatisfy(row -> assertThat(row)
+                                    .containsEntry("addr", NEW_PRIMARY.address().value())));
             assertThat(statement.get()).contains("query timeout");
             assertThat(lookup.get()).contains("bouncer config error");
             assertThat(inTransaction.isValid(0)).isFalse();
             assertThat(userOf(idle)).isEqualTo("alice");
             assertThat(logIn("carol", "")).isEqualTo("carol");
-            assertThat(show("CONFIG")).isEqualTo(settings);
+            asserting(LIMIT, () -> assertThat(show("CONFIG")).isEqualTo(settings));
         }
     }
 

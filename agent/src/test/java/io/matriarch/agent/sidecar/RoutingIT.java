@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.sidecar.RoutingRules.Server;
+import io.matriarch.agent.sidecar.internal.failover.Succession;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Member;

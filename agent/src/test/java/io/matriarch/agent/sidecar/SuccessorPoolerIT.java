@@ -7,6 +7,7 @@ import io.matriarch.agent.postgres.Herd;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.rest.RestServer;
+import io.matriarch.agent.sidecar.internal.failover.Succession;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
@@ -145,9 +146,23 @@ final class SuccessorPoolerIT {
                     new TreeMap<>(Map.of(APP, new Secret("app"))));
         }
 
-        void close() {
-            keeper.consider(new Situation(config(), Optional.empty(), false, Optional.empty(), true));
+        void killPooler() {
+            Processes.in(pooler())
+                    .forEach(process -> ProcessHandle.of(process.pid()).ifPresent(ProcessHandle::destroyForcibly));
+        }
+
+        /** Its agent and its pooler end. */
+        void lose() {
             keeper.close();
+            rest.confirming(_ -> Optional.empty());
+            killPooler();
+        }
+
+        void close() {
+            keeper.close();
+            var last = new SidecarKeeper(member.home().directory(), Herd.account(), WAITING, new Troubles());
+            last.consider(new Situation(config(), Optional.empty(), false, Optional.empty(), true));
+            last.close();
             rest.close();
         }
     }
@@ -218,6 +233,35 @@ final class SuccessorPoolerIT {
     }
 
     @Test
+    void theLossOfTheSuccessorReleasesThemOnTheOldPrimary() {
+        successor.learnsOfSuccessor(2, successor, false);
+        stopOldPrimary();
+        successor.awaitWaitingClients();
+
+        successor.lose();
+        old.learnsOfSuccessor(3, old, false);
+        Herd.assertDone(old.member.server().startPrimary());
+        Herd.awaitState(old.member, ServerState.RUNNING);
+        old.learnsOfPrimary(old);
+
+        assertAllAreAnsweredAndWritesGoTo(old);
+    }
+
+    @Test
+    void theLossOfTheOldPrimaryReleasesThoseOfTheSuccessor() {
+        successor.learnsOfSuccessor(2, successor, false);
+        var held = CompletableFuture.supplyAsync(() -> writeThrough(successor), Thread::startVirtualThread);
+        successor.awaitWaitingClients();
+
+        old.lose();
+        Herd.assertDone(old.member.server().kill());
+        promoteSuccessor();
+
+        assertThat(held.join()).isEqualTo("committed");
+        assertAllAreAnsweredAndWritesGoTo(successor);
+    }
+
+    @Test
     void aSuccessorThatMissesTheAbortLeadsThemBack() {
         successor.learnsOfSuccessor(2, successor, false);
         var held = CompletableFuture.supplyAsync(() -> writeThrough(successor), Thread::startVirtualThread);
@@ -270,8 +314,7 @@ final class SuccessorPoolerIT {
     @Test
     void aPoolerThatDiesWhileItHoldsClientsStartsOnlyForAPrimary() {
         successor.learnsOfSuccessor(2, successor, false);
-        Processes.in(successor.pooler())
-                .forEach(process -> ProcessHandle.of(process.pid()).ifPresent(ProcessHandle::destroyForcibly));
+        successor.killPooler();
         asserting(
                 LIMIT,
                 () -> assertThat(successor.keeper.takesClientsIn(new Epoch(2))).isEmpty());
@@ -294,6 +337,13 @@ final class SuccessorPoolerIT {
     private void promoteSuccessor() {
         Herd.assertDone(successor.member.server().promote(LIMIT));
         successor.learnsOfPrimary(successor);
+    }
+
+    private void assertAllAreAnsweredAndWritesGoTo(Host primary) {
+        assertThat(writes)
+                .allSatisfy(write ->
+                        assertThat(write).succeedsWithin(LIMIT).asString().doesNotContain("read-only"));
+        asserting(LIMIT, () -> assertThat(writeThrough(primary)).isEqualTo("committed"));
     }
 
     private void assertBothWritesAreOn(Host primary) {

@@ -1,4 +1,4 @@
-package io.matriarch.agent.sidecar;
+package io.matriarch.agent.sidecar.internal.failover;
 
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;

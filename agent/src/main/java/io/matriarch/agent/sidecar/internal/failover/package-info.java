@@ -1,0 +1,5 @@
+/** What the sidecars are told of a change of primary. Open {@link Succession} first. */
+@NullMarked
+package io.matriarch.agent.sidecar.internal.failover;
+
+import org.jspecify.annotations.NullMarked;
