@@ -1,12 +1,16 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.directory.DataLayout;
+import io.matriarch.agent.postgres.internal.directory.WalVolume;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,31 +24,50 @@ final class DependencyWatch implements AutoCloseable {
     private static final int ROUNDS_PER_STANDBY_CHECK = 4;
 
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final ManagedServer server;
+    private final Declarations declarations;
+
+    DependencyWatch(ManagedServer server, Declarations declarations) {
+        this.server = server;
+        this.declarations = declarations;
+    }
 
     /**
-     * @param repairs whether the catalog can be repaired here; a standby only warns, and checks less often
+     * A standby cannot repair its catalog, so it checks that less often.
+     *
      * @param report hears the problems of a subject after each check
      */
-    void start(
-            BooleanSupplier repairs,
-            Supplier<List<String>> catalog,
-            Supplier<List<String>> layout,
-            BiConsumer<String, Optional<String>> report) {
+    void start(BiConsumer<String, Optional<String>> report) {
         // Not a virtual thread: a stalled disk would block its carrier.
         Thread.ofPlatform().daemon().name("dependencies").start(() -> {
             try {
                 for (var round = 0L; !closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS); round++) {
-                    if (round % ROUNDS_PER_STANDBY_CHECK == 0 || repairs.getAsBoolean()) {
-                        check("access to PostgreSQL", catalog, report);
+                    if (round % ROUNDS_PER_STANDBY_CHECK == 0 || !server.installation.isStandby()) {
+                        check("access to PostgreSQL", declarations::checkCatalog, report);
                     }
                     if (round % ROUNDS_PER_LAYOUT_CHECK == 0) {
-                        check("the storage layout", layout, report);
+                        check("the storage layout", this::checkLayout, report);
                     }
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         });
+    }
+
+    List<String> checkLayout() {
+        try {
+            server.mounts.requireMounted();
+            if (server.postmaster.running().isEmpty()) {
+                return List.of();
+            }
+            server.mounts.record();
+            var problems = new ArrayList<>(new DataLayout(server.home.data(), server.files).problems());
+            WalVolume.comingMove(server.home.data(), server.settings).ifPresent(problems::add);
+            return problems;
+        } catch (IOException e) {
+            return List.of(ServerFiles.describe(e));
+        }
     }
 
     private static void check(

@@ -1,0 +1,205 @@
+package io.matriarch.agent.postgres;
+
+import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.postgres.internal.backup.AsyncArchiver;
+import io.matriarch.agent.postgres.internal.disk.DiskGuard;
+import io.matriarch.agent.postgres.internal.parameter.PendingParameters;
+import io.matriarch.agent.postgres.internal.parameter.StandbyLimits;
+import io.matriarch.agent.postgres.internal.server.DiskSpace;
+import io.matriarch.agent.postgres.internal.server.InstalledVersion;
+import io.matriarch.agent.postgres.internal.server.Signal;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.wal.OwnWal;
+import io.matriarch.agent.postgres.internal.wal.Quarantine;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.runtime.Deadline;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Polls a server, and completes its answer with what the disks and the server log show. */
+final class ServerObserver implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ServerObserver.class);
+
+    private final ManagedServer server;
+    private final Declarations declarations;
+    private final OwnWal wal;
+    private final Rejoining rejoining;
+    private final UserSlots slots;
+    private final DiskGuard disks;
+    private final ServerLog log;
+    private final Sql observing;
+    private final InstalledVersion installed;
+    private final Look look;
+    private volatile boolean answered;
+    private volatile boolean endedOnPurpose;
+    private volatile Deadline quarantineDue;
+
+    ServerObserver(
+            ManagedServer server,
+            Declarations declarations,
+            OwnWal wal,
+            Rejoining rejoining,
+            UserSlots slots,
+            DiskGuard disks,
+            PendingParameters pending) {
+        this.server = server;
+        this.declarations = declarations;
+        this.wal = wal;
+        this.rejoining = rejoining;
+        this.slots = slots;
+        this.disks = disks;
+        log = new ServerLog(server.home.data(), server.installation.log());
+        observing = server.newConnection();
+        installed = new InstalledVersion(server::programs, server.commands);
+        look = new Look(pending);
+        quarantineDue = server.waiting.deadline(Quarantine.AGE_STEP);
+    }
+
+    ServerLog log() {
+        return log;
+    }
+
+    /** Forgets the previous postmaster, with its sessions and its log entries. */
+    void beforeStart() {
+        answered = false;
+        endedOnPurpose = false;
+        server.working.hangUp();
+        observing.hangUp();
+        log.skipToEnd();
+    }
+
+    /** The agent is about to stop or kill the server, so its exit is not a crash. */
+    void expectExit() {
+        endedOnPurpose = true;
+    }
+
+    PostgresReport observe(Duration patience) {
+        var current = server.activity;
+        if (current != null) {
+            return PostgresReport.of(current);
+        }
+        if (server.postmaster.running().isEmpty() && !server.postmaster.adopt()) {
+            return observeEnded(patience);
+        }
+        var answer = observing.ask(patience, look::at);
+        if (answer instanceof Sql.Answer.Value<PostgresReport>(var said)) {
+            answered = true;
+            try {
+                return completed(said, patience);
+            } catch (RuntimeException bug) {
+                if (!said.isWritable()) {
+                    throw bug;
+                }
+                // The pg_rpo guard and the synchronous set need only the server's own answer. The handler shows a
+                // warning.
+                Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), bug);
+                return said;
+            }
+        }
+        if (server.postmaster.running().isEmpty()) {
+            return observeEnded(patience);
+        }
+        return log.explaining(Observation.silent(answer, answered, server.installation.role()));
+    }
+
+    private PostgresReport completed(PostgresReport said, Duration patience) {
+        if (!server.handsOff) {
+            takeBackAlterations();
+            expireQuarantine();
+            server.installation.login().observed(said, server.settings);
+        }
+        var report = rejoining.withQuarantine(wal.complete(explainPause(said, patience), patience));
+        wal.saw(report);
+        var complete = log.explaining(onItsDisks(slots.complete(report, server.settings, !server.handsOff)));
+        return installed.addTo(server.parameters.complete(
+                complete,
+                server.settings.cluster().majorVersion(),
+                declarations.contentsOf(report),
+                server.installation.alterations()));
+    }
+
+    private PostgresReport explainPause(PostgresReport report, Duration timeout) {
+        if (!report.isReplayPaused()) {
+            return report;
+        }
+        try {
+            var ofPrimary = server.inspection.control().settings();
+            var exceeded = observing.ask(timeout, connection -> StandbyLimits.exceeded(connection, ofPrimary));
+            return StandbyLimits.explain(report, exceeded.toOptional().orElse(List.of()));
+        } catch (IOException unreadable) {
+            return report;
+        }
+    }
+
+    private void expireQuarantine() {
+        if (quarantineDue.hasPassed()) {
+            quarantineDue = server.waiting.deadline(Quarantine.AGE_STEP);
+            var retention =
+                    server.settings.cluster().value(NamedSetting.QUARANTINE_RETENTION).orElseThrow();
+            Thread.startVirtualThread(() -> new Quarantine(server.home.quarantine(), server.files).age(retention));
+        }
+    }
+
+    private void takeBackAlterations() {
+        try {
+            if (server.installation.takeBackAlterations()) {
+                server.postmaster.signal(Signal.HUP);
+            }
+        } catch (IOException unreadable) {
+            LOG.warn("cannot read the ALTER SYSTEM settings: {}", unreadable.toString());
+        }
+    }
+
+    private PostgresReport onItsDisks(PostgresReport report) {
+        return report.with(disks.complete(report.supplies())
+                .on(DiskSpace.at(server.home.data()), DiskSpace.at(server.home.data().resolve("pg_wal"))));
+    }
+
+    private PostgresReport observeEnded(Duration patience) {
+        try {
+            // The next primary pushes the same files, perhaps to the same path.
+            new AsyncArchiver(server.home).kill();
+        } catch (IOException e) {
+            LOG.debug("cannot end the asynchronous archive-push: {}", e.toString());
+        }
+        var left = server.processes.all();
+        if (!left.isEmpty()) {
+            return Observation.leftovers(left);
+        }
+        var directory = server.inspection.look();
+        var ended = onItsDisks(Observation.ended(
+                directory,
+                endedOnPurpose,
+                directory instanceof DataDirectory.Present ? wal.end(patience) : Optional.empty()));
+        return directory instanceof DataDirectory.Present ? log.explainingExit(ended) : ended;
+    }
+
+    boolean adopt() {
+        var found = server.postmaster.adopt();
+        // One that starts says so. One that says nothing may have accepted writes.
+        answered = found;
+        if (found) {
+            log.skipToEnd();
+        }
+        return found;
+    }
+
+    Optional<String> exitCause() {
+        return endedOnPurpose ? Optional.empty() : log.killedProcess();
+    }
+
+    List<String> longTransactions() {
+        return look.longTransactions();
+    }
+
+    @Override
+    public void close() {
+        observing.close();
+    }
+}

@@ -1,0 +1,78 @@
+package io.matriarch.agent.postgres;
+
+import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.rejoin.Comparison;
+import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
+import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
+import io.matriarch.agent.postgres.internal.wal.OwnWal;
+import io.matriarch.agent.postgres.internal.wal.WalFiles;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Prepares the data directory and the configuration of a stopped server for a role, and starts its postmaster. */
+record ServerStart(
+        ManagedServer server,
+        Declarations declarations,
+        ServerObserver observer,
+        OwnWal wal,
+        HistoryFiles histories,
+        Comparison comparison,
+        UserSlots slots) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ServerStart.class);
+
+    Outcome as(StartAs role) {
+        var installation = server.installation;
+        var fences = server.postmaster.fences();
+        return server.during(null, programs -> {
+            var found = server.inspection.look();
+            if (!(found instanceof DataDirectory.Present)) {
+                return new Outcome.Failed("there is no usable data directory"
+                        + (found instanceof DataDirectory.Unusable(var why) ? ": " + why : ""));
+            }
+            server.parameters.primaryHas(server.inspection.control().settings());
+            installation.forgetSocketLock(server.settings);
+            installation.forgetUndoneAlterations();
+            slots.beforeStart(role instanceof StartAs.Standby);
+            if (role instanceof StartAs.Standby(var leader, var _)) {
+                comparison.passOverTornRecord(leader);
+            }
+            new WalFiles(server.home.data()).extendTruncated(server.inspection.control());
+            histories.dropUnusedPlaceholders();
+            declarations.guard().suspend();
+            observer.beforeStart();
+            if (role instanceof StartAs.StandbyOfNobody && isCrashedPrimaryOfAFencedSite()) {
+                installation.configure(server.settings, new StartAs.RewindTarget());
+                server.postmaster.forgetDeadPredecessor();
+                CrashRecovery.run(server.home.data(), programs, server.commands);
+            }
+            LOG.debug("starting PostgreSQL as {}", role);
+            return server.parameters.start(server.settings, () -> {
+                installation.configure(server.settings, role);
+                wal.grows();
+                if (role instanceof StartAs.Primary && server.postmaster.fences() == fences) {
+                    declarations.guard().regainAccess(programs);
+                }
+                var started = server.postmaster.start(programs, fences);
+                if (started instanceof Outcome.Done) {
+                    installation.checkpointer().started(installation.waitsFor());
+                }
+                wal.grows();
+                return started;
+            });
+        });
+    }
+
+    /** Not with damaged WAL, where the recovery would write over the commits behind the damage. */
+    private boolean isCrashedPrimaryOfAFencedSite() throws IOException {
+        return SiteRecord.of(server.settings.cluster()).role() == SiteRole.FENCED
+                && !server.installation.isStandby()
+                && !server.inspection.control().wasStandby()
+                && !server.inspection.control().isCleanlyShutDown()
+                && wal.survey().damage().isEmpty();
+    }
+}
