@@ -800,6 +800,8 @@ export interface ReplayedClusterState {
   terminations?: ReplayedTermination[];
 }
 
+export type ReplayedDataMismatch = "FILES" | "FORMAT";
+
 export interface ReplayedDatabaseDetails {
   parameters: Record<string, string>;
   extensionSchemas: Record<string, string>;
@@ -915,6 +917,7 @@ export interface ReplayedHandover {
   problem?: string;
   startedAt: string;
   since: string;
+  primaryLost?: boolean;
 }
 
 export type ReplayedHandoverKind = "FROM_PATRONI" | "FROM_REPLICATION" | "TO_PATRONI" | "TO_REPLICATION";
@@ -1168,6 +1171,7 @@ export interface ReplayedMajorUpgrade {
   endOfWal?: string;
   upgraded?: ReplayedUpgradedData;
   failure?: string;
+  clonesDiffering?: boolean;
 }
 
 export type ReplayedMembership = "EXPECTED" | "JOINED" | "LOST";
@@ -1489,6 +1493,7 @@ export interface ReplayedStepResult {
   notes: string[];
   lostSlots: string[];
   upgraded?: ReplayedUpgradedData;
+  mismatchKind?: ReplayedDataMismatch;
 }
 
 export interface ReplayedSuspicion {

@@ -61,7 +61,10 @@ final class ClosedPrimarySwitchover {
                 .filter(events -> events.stream()
                         .anyMatch(event -> event instanceof SwitchoverStarted started && open.contains(started.to())))
                 .findFirst()
-                .orElse(List.of());
+                .orElse(List.of())
+                .stream()
+                .map(event -> event instanceof SwitchoverStarted started ? started.fromClosedPrimary() : event)
+                .toList();
     }
 
     private static boolean wasTriedLately(ClusterState state, Leadership leader, Instant now) {

@@ -132,7 +132,18 @@ public final class HandoverProgress {
             return finished(new Outcome.Failed(lost.why()));
         }
         var leftOut = recovery().leavingOut(lost);
-        return leftOut.isEmpty() ? finished(new Outcome.Failed(recovery().problem(lost))) : leftOut;
+        if (!leftOut.isEmpty()) {
+            return leftOut;
+        }
+        if (!lost.instances().contains(primary())) {
+            return finished(new Outcome.Failed(lost.why()));
+        }
+        // Only the operator can take this release further.
+        return finished(new Outcome.Failed("the primary is unreachable or stopped: " + lost.why())).stream()
+                .map(event -> event instanceof HandoverProgressed e
+                        ? new HandoverProgressed(e.operation(), e.step(), e.instance(), e.problem(), e.at(), Optional.of(true))
+                        : event)
+                .toList();
     }
 
     /** A standby needs its former slot until it streams from its new one. */

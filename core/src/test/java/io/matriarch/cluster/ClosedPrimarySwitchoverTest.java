@@ -1,5 +1,7 @@
 package io.matriarch.cluster;
 
+import io.matriarch.protocol.id.OperationId;
+
 import static io.matriarch.testing.Scene.aCluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,7 +39,23 @@ class ClosedPrimarySwitchoverTest {
         assertThat(switchovers()).singleElement().satisfies(started -> {
             assertThat(started.to()).isEqualTo(instance(3));
             assertThat(started.reason()).contains("no standby can open a new connection to pg-test-1");
+            assertThat(started.withoutInputs().closedPrimary()).contains(true);
         });
+    }
+
+    @Test
+    void theAttemptIsRememberedByItsFlagOrByTheReasonInAnOlderJournal() {
+        var started = new SwitchoverStarted(
+                new OperationId("switchover"), scene.state().epoch().next(), instance(1), instance(2), List.of(), scene.now());
+
+        assertThat(isRemembered(started.because("reworded"))).isFalse();
+        assertThat(isRemembered(started.because("reworded").fromClosedPrimary())).isTrue();
+        assertThat(isRemembered(started.because("no standby can open a new connection to pg-test-1"))).isTrue();
+    }
+
+    private boolean isRemembered(SwitchoverStarted started) {
+        var primary = scene.state().evolve(started).instance(instance(1)).orElseThrow();
+        return primary.integrityOrNone().switchoverAt().isPresent();
     }
 
     @Test

@@ -175,12 +175,21 @@ final class HostDecisionsTest {
 
     @Test
     void aCollationThatCouldNotBeComparedNeedsConsent() {
-        for (var missing : List.of(Software.FOR_LOGIN + "app", Software.SURVEY + "app")) {
+        for (var missing : List.of("locale or a library of database app", "survey of database app", "locale libc xx_XX")) {
             assertThat(successor(afterHostLoss(Software.of(List.of("missing|" + missing)))
                             .hostVanishes(3)
                             .react()))
                     .isEmpty();
         }
+    }
+
+    @Test
+    void aMissingLibraryIsToldApartFromARefusedLogin() {
+        var software = Software.of(List.of("missing|library auto_explain", Software.Missing.LOGIN.row("app")));
+
+        assertThat(software.ignoring(Software.Missing.LOCALE)).isEqualTo(software);
+        assertThat(software.ignoring(Software.Missing.LIBRARY).unlikeItsData())
+                .containsExactly("lacks the locale or a library of database app");
     }
 
     private static Scene returning() {

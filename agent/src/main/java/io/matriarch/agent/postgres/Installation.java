@@ -255,9 +255,9 @@ final class Installation {
         altered.forgetRemoved();
     }
 
-    /** What ALTER SYSTEM has set, for people. */
-    List<String> alterations() {
-        return altered.sentences();
+    /** What ALTER SYSTEM has set. */
+    AutoConfiguration.Alterations alterations() {
+        return altered.alterations();
     }
 
     /** What pgBackRest goes by; there need be no data directory. */

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.internal.backup.Catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.internal.backup.BackrestFiles;
@@ -37,7 +38,7 @@ class OldRepositorySystemIT {
         new ServerFiles(Herd.account()).directory(location);
         primary.execute("CREATE TABLESPACE later LOCATION '%s'".formatted(location), "SELECT pg_sleep(1)");
 
-        assertThat(obstacle().orElseThrow()).startsWith(RestorePlan.LATER_TABLESPACE);
+        assertThat(check().laterTablespace()).contains(true);
         cluster.look();
         Eventually.asserting(Herd.LIMIT.multipliedBy(3), () -> {
             cluster.look();
@@ -48,7 +49,7 @@ class OldRepositorySystemIT {
                     .contains("a tablespace was created");
         });
         Herd.assertDone(cluster.backUp(BackupType.INCR));
-        assertThat(obstacle()).isEmpty();
+        assertThat(check().obstacle()).isEmpty();
     }
 
     @Test
@@ -74,11 +75,9 @@ class OldRepositorySystemIT {
         assertThat(cluster.drill(false).problem()).isEmpty();
     }
 
-    private Optional<String> obstacle() {
+    private Catalog check() {
         var query = new RestoreQuery(Restoration.to(new RecoveryTarget.EndOfWal()), Optional.empty(), true);
-        return cluster.work
-                .catalog(primary.settings(), true, Optional.of(query))
-                .obstacle();
+        return cluster.work.catalog(primary.settings(), true, Optional.of(query));
     }
 
     private void byHand(String zone, String... words) {

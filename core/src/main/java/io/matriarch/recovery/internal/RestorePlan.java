@@ -13,9 +13,6 @@ import java.util.Optional;
 /** One way to a recovery target: a backup in a repository, and the WAL after it. */
 public record RestorePlan(InstanceId host, String repository, SystemArchive.StoredBackup stored, WalPath path) {
 
-    /** Begins the one obstacle that holds on every host, although not each can see it. */
-    public static final String LATER_TABLESPACE = "a tablespace was created after backup";
-
     public ArchiveReport.Backup backup() {
         return stored.backup();
     }

@@ -1,5 +1,7 @@
 package io.matriarch.protocol.agent;
 
+import io.matriarch.protocol.internal.condition.OlderSentences;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ServerVersion;
@@ -24,6 +26,7 @@ import java.util.TreeMap;
  * @param slots users' replication slots, where there are any
  * @param tls what it has loaded of its TLS configuration, where it has one
  * @param installed the version that it would run after a restart; absent in reports of earlier releases
+ * @param overridden the parameters that ALTER SYSTEM has set; present with {@code altered}, except in reports of earlier releases
  */
 public record ParameterReport(
         Optional<String> declared,
@@ -36,7 +39,24 @@ public record ParameterReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> altered,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SlotReport> slots,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TlsReport> tls,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerVersion> installed) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerVersion> installed,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> overridden) {
+
+    /** Without the names of the overridden parameters. */
+    public ParameterReport(
+            Optional<String> declared,
+            SortedMap<String, String> pending,
+            List<String> held,
+            SortedMap<String, String> refused,
+            Optional<Integer> substitute,
+            Optional<List<String>> missing,
+            Optional<ContentsReport> contents,
+            Optional<List<String>> altered,
+            Optional<SlotReport> slots,
+            Optional<TlsReport> tls,
+            Optional<ServerVersion> installed) {
+        this(declared, pending, held, refused, substitute, missing, contents, altered, slots, tls, installed, Optional.empty());
+    }
 
     /** Without the installed version. */
     public ParameterReport(
@@ -79,8 +99,6 @@ public record ParameterReport(
         this(declared, pending, held, refused, substitute, missing, contents, Optional.empty(), Optional.empty());
     }
 
-    private static final String OVERRIDES = "ALTER SYSTEM overrides ";
-
     /** One that was never told of any. */
     public static final ParameterReport NONE =
             new ParameterReport(Optional.empty(), new TreeMap<>(), List.of(), new TreeMap<>());
@@ -99,6 +117,7 @@ public record ParameterReport(
         held = List.copyOf(held);
         missing = missing.map(List::copyOf);
         altered = altered.map(List::copyOf);
+        overridden = overridden.map(List::copyOf);
         refused = Collections.unmodifiableSortedMap(new TreeMap<>(refused));
     }
 
@@ -115,7 +134,8 @@ public record ParameterReport(
                 altered,
                 Optional.of(others).filter(some -> !some.equals(SlotReport.NONE)),
                 tls,
-                installed);
+                installed,
+                overridden);
     }
 
     /** The same with this TLS configuration. */
@@ -131,7 +151,8 @@ public record ParameterReport(
                 altered,
                 slots,
                 Optional.of(loaded).filter(some -> !some.equals(TlsReport.NONE)),
-                installed);
+                installed,
+                overridden);
     }
 
     /** The same with this installed version. */
@@ -147,7 +168,8 @@ public record ParameterReport(
                 altered,
                 slots,
                 tls,
-                Optional.of(version));
+                Optional.of(version),
+                overridden);
     }
 
     /** Whether the server has read what {@code settings} declare. */
@@ -162,15 +184,15 @@ public record ParameterReport(
 
     /** The sentence of {@link #altered} about the parameters that ALTER SYSTEM has set. */
     public static String overriding(List<String> names) {
-        return OVERRIDES + String.join(", ", names) + " on this instance";
+        return "ALTER SYSTEM overrides " + String.join(", ", names) + " on this instance";
     }
 
     /** Whether ALTER SYSTEM has set the running value, so that no restart leads to the declared one. */
     public boolean keepsOverride(String name) {
         return !pending.containsKey(name)
-                && altered.orElse(List.of()).stream()
-                        .anyMatch(sentence -> sentence.startsWith(OVERRIDES)
-                                && List.of(sentence.split("[, ]+")).contains(name));
+                && overridden
+                        .orElseGet(() -> OlderSentences.overridden(altered.orElse(List.of())))
+                        .contains(name);
     }
 
     /** What the host has to get for the server to be as declared, for people. */

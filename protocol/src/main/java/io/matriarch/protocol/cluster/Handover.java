@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param moved the standbys that were told to stream under Matriarch's names, in that order; in a release, the members that are left out
  * @param problem why the step has not finished, as last recorded
  * @param since when the step began or its problem was last recorded
+ * @param primaryLost true if the problem is that a release finds the primary unreachable or stopped
  */
 public record Handover(
         OperationId operation,
@@ -26,10 +27,23 @@ public record Handover(
         List<InstanceId> moved,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> problem,
         Instant startedAt,
-        Instant since) {
+        Instant since,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> primaryLost) {
 
     public Handover {
         moved = List.copyOf(moved);
+    }
+
+    /** With no problem, or any but a lost primary. */
+    public Handover(
+            OperationId operation,
+            HandoverKind kind,
+            HandoverStep step,
+            List<InstanceId> moved,
+            Optional<String> problem,
+            Instant startedAt,
+            Instant since) {
+        this(operation, kind, step, moved, problem, startedAt, since, Optional.empty());
     }
 
     /** Whether the orchestrator keeps an agent running on that instance. */
@@ -79,7 +93,8 @@ public record Handover(
                                         .toList(),
                                 e.problem(),
                                 before.startedAt(),
-                                e.at())));
+                                e.at(),
+                                e.primaryLost())));
     }
 
     static ClusterState onEnded(ClusterState state) {

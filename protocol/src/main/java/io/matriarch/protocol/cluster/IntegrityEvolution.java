@@ -1,5 +1,7 @@
 package io.matriarch.protocol.cluster;
 
+import io.matriarch.protocol.internal.condition.OlderSentences;
+
 import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BranchOpened;
 import io.matriarch.protocol.event.FailoverAbandoned;
@@ -86,10 +88,11 @@ final class IntegrityEvolution {
     }
 
     static ClusterState on(ClusterState state, SwitchoverStarted e) {
+        boolean isClosed = e.closedPrimary().orElseGet(() -> OlderSentences.closedPrimary(e.reason().orElse("")));
         return change(
                 state,
                 List.of(e.from()),
-                known -> known.pageDamage().isPresent() || e.reason().orElse("").contains(ClosedPrimary.REASON)
+                known -> known.pageDamage().isPresent() || isClosed
                         ? known.withSwitchoverAt(e.at())
                         : known);
     }

@@ -30,6 +30,7 @@ import java.util.TreeSet;
  * @param orders the steps that agents have not answered yet
  * @param results each agent's answer to its last order
  * @param failure why it is aborted, or the first thing that has gone wrong after it
+ * @param clonesDiffering true if, at the abort that {@code failure} describes, other standbys have confirmed the primary's files, so those that differ are cloned
  */
 public record MajorUpgrade(
         OperationId id,
@@ -44,12 +45,31 @@ public record MajorUpgrade(
         SortedMap<InstanceId, StepResult> results,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Lsn> endOfWal,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpgradedData> upgraded,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> failure) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> failure,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> clonesDiffering) {
 
     public MajorUpgrade {
         held = Collections.unmodifiableSortedSet(new TreeSet<>(held));
         orders = Collections.unmodifiableSortedMap(new TreeMap<>(orders));
         results = Collections.unmodifiableSortedMap(new TreeMap<>(results));
+    }
+
+    /** Without a decision to clone. */
+    public MajorUpgrade(
+            OperationId id,
+            OperationId operation,
+            UpgradePlan plan,
+            UpgradePhase phase,
+            Instant since,
+            SystemIdentifier oldSystem,
+            InstanceId pooler,
+            SortedSet<InstanceId> held,
+            SortedMap<InstanceId, UpgradeStep> orders,
+            SortedMap<InstanceId, StepResult> results,
+            Optional<Lsn> endOfWal,
+            Optional<UpgradedData> upgraded,
+            Optional<String> failure) {
+        this(id, operation, plan, phase, since, oldSystem, pooler, held, orders, results, endOfWal, upgraded, failure, Optional.empty());
     }
 
     /** Whether a major upgrade has taken that cluster offline. */

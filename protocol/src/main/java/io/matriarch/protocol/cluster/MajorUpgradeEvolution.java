@@ -68,8 +68,10 @@ final class MajorUpgradeEvolution {
                     if (!wasOffline || e.phase() == UpgradePhase.ROLLING_BACK) {
                         state.leader().ifPresent(leader -> draft.pooler = leader.instance());
                     }
-                    draft.failure = (draft.operation.equals(e.operation()) ? draft.failure : Optional.<String>empty())
-                            .or(e::failure);
+                    if (draft.failure.isEmpty() || !draft.operation.equals(e.operation())) {
+                        draft.failure = e.failure();
+                        draft.clonesDiffering = e.clonesDiffering();
+                    }
                     draft.operation = e.operation();
                     draft.since = draft.phase == e.phase() && e.epoch().equals(state.epoch()) ? draft.since : e.at();
                     draft.phase = e.phase();
@@ -166,6 +168,7 @@ final class MajorUpgradeEvolution {
         private Optional<Lsn> endOfWal;
         private Optional<UpgradedData> upgraded;
         private Optional<String> failure;
+        private Optional<Boolean> clonesDiffering;
 
         Draft(MajorUpgrade before) {
             this.before = before;
@@ -179,6 +182,7 @@ final class MajorUpgradeEvolution {
             endOfWal = before.endOfWal();
             upgraded = before.upgraded();
             failure = before.failure();
+            clonesDiffering = before.clonesDiffering();
         }
 
         MajorUpgrade build() {
@@ -195,7 +199,8 @@ final class MajorUpgradeEvolution {
                     results,
                     endOfWal,
                     upgraded,
-                    failure);
+                    failure,
+                    clonesDiffering);
         }
     }
 }

@@ -28,6 +28,7 @@ import java.util.TreeSet;
  * @param endOfWal where the WAL of the old version ends, once the primary has stopped
  * @param failure why the upgrade is aborted, or what has gone wrong after it; where a primary is about to start, the commits that it lacks
  * @param primary who leads from now on, with which data
+ * @param clonesDiffering true if, at the abort that {@code failure} describes, other standbys have confirmed the primary's files, so those that differ are cloned
  */
 public record MajorUpgradeAdvanced(
         OperationId operation,
@@ -39,12 +40,28 @@ public record MajorUpgradeAdvanced(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Lsn> endOfWal,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> failure,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Primary> primary,
-        Instant at)
+        Instant at,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> clonesDiffering)
         implements ClusterEvent {
 
     public MajorUpgradeAdvanced {
         held = Collections.unmodifiableSortedSet(new TreeSet<>(held));
         orders = Collections.unmodifiableSortedMap(new TreeMap<>(orders));
+    }
+
+    /** Without a decision to clone. */
+    public MajorUpgradeAdvanced(
+            OperationId operation,
+            UpgradePhase phase,
+            Epoch epoch,
+            SortedSet<InstanceId> held,
+            SortedMap<InstanceId, UpgradeStep> orders,
+            String summary,
+            Optional<Lsn> endOfWal,
+            Optional<String> failure,
+            Optional<Primary> primary,
+            Instant at) {
+        this(operation, phase, epoch, held, orders, summary, endOfWal, failure, primary, at, Optional.empty());
     }
 
     /** @param version the major version of its data */

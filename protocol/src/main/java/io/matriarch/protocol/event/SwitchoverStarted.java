@@ -14,6 +14,7 @@ import java.util.Optional;
  * A healthy leader is asked to hand over.
  *
  * @param reason why, where nobody asked for it
+ * @param closedPrimary true if the cause is that no standby can open a new connection to the primary
  */
 public record SwitchoverStarted(
         OperationId operation,
@@ -23,11 +24,25 @@ public record SwitchoverStarted(
         List<CandidateVerdict> candidates,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> reason,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DecisionInputs> inputs,
-        Instant at)
+        Instant at,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> closedPrimary)
         implements ClusterEvent, PolicyDecision {
 
     public SwitchoverStarted {
         candidates = List.copyOf(candidates);
+    }
+
+    /** For any cause but a primary that accepts no new connections. */
+    public SwitchoverStarted(
+            OperationId operation,
+            Epoch epoch,
+            InstanceId from,
+            InstanceId to,
+            List<CandidateVerdict> candidates,
+            Optional<String> reason,
+            Optional<DecisionInputs> inputs,
+            Instant at) {
+        this(operation, epoch, from, to, candidates, reason, inputs, at, Optional.empty());
     }
 
     /** Without recorded inputs. */
@@ -44,12 +59,12 @@ public record SwitchoverStarted(
 
     @Override
     public SwitchoverStarted decidedOn(DecisionInputs recorded) {
-        return new SwitchoverStarted(operation, epoch, from, to, candidates, reason, Optional.of(recorded), at);
+        return new SwitchoverStarted(operation, epoch, from, to, candidates, reason, Optional.of(recorded), at, closedPrimary);
     }
 
     @Override
     public SwitchoverStarted withoutInputs() {
-        return new SwitchoverStarted(operation, epoch, from, to, candidates, reason, at);
+        return new SwitchoverStarted(operation, epoch, from, to, candidates, reason, Optional.empty(), at, closedPrimary);
     }
 
     /** Somebody asked for it. */
@@ -65,6 +80,11 @@ public record SwitchoverStarted(
 
     /** The same, and says why. */
     public SwitchoverStarted because(String why) {
-        return new SwitchoverStarted(operation, epoch, from, to, candidates, Optional.of(why), inputs, at);
+        return new SwitchoverStarted(operation, epoch, from, to, candidates, Optional.of(why), inputs, at, closedPrimary);
+    }
+
+    /** The same, away from a primary that accepts no new connections. */
+    public SwitchoverStarted fromClosedPrimary() {
+        return new SwitchoverStarted(operation, epoch, from, to, candidates, reason, inputs, at, Optional.of(true));
     }
 }

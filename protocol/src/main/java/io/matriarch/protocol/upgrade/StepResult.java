@@ -1,5 +1,8 @@
 package io.matriarch.protocol.upgrade;
 
+import io.matriarch.protocol.internal.condition.DataMismatch;
+import io.matriarch.protocol.internal.condition.OlderSentences;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
@@ -11,22 +14,25 @@ import java.util.Optional;
  * @param notes what an operator should know, a sentence each
  * @param lostSlots of a rehearsal: the users' replication slots that the upgrade cannot carry over
  * @param upgraded of a successful {@link UpgradeStep#UPGRADE}
+ * @param mismatchKind present if the failure is a {@link #mismatch}, except in results of release 0.4.0
  */
 public record StepResult(
         UpgradeStep step,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> failure,
         List<String> notes,
         List<String> lostSlots,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpgradedData> upgraded) {
-
-    /** Stored in the journal as the start of a failure, so that earlier releases read it as any other. */
-    private static final String MISMATCH = "data directory mismatch: ";
-
-    private static final String FORMAT = "storage format: ";
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpgradedData> upgraded,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DataMismatch> mismatchKind) {
 
     public StepResult {
         notes = List.copyOf(notes);
         lostSlots = List.copyOf(lostSlots);
+    }
+
+    /** Any result but a mismatch. */
+    public StepResult(
+            UpgradeStep step, Optional<String> failure, List<String> notes, List<String> lostSlots, Optional<UpgradedData> upgraded) {
+        this(step, failure, notes, lostSlots, upgraded, Optional.empty());
     }
 
     public static StepResult done(UpgradeStep step, List<String> notes) {
@@ -35,22 +41,31 @@ public record StepResult(
 
     /** A failure after which only a clone makes the member equal to the others. Its old data directory is in place. */
     public static StepResult mismatch(UpgradeStep step, String difference) {
-        return failed(step, MISMATCH + difference);
+        return differing(step, DataMismatch.FILES, difference);
     }
 
     /** A {@link #mismatch} that casts no doubt on the data of either side. */
     public static StepResult otherFormat(UpgradeStep step, String difference) {
-        return mismatch(step, FORMAT + difference);
+        return differing(step, DataMismatch.FORMAT, "storage format: " + difference);
+    }
+
+    private static StepResult differing(UpgradeStep step, DataMismatch kind, String difference) {
+        var why = Optional.of("data directory mismatch: " + difference);
+        return new StepResult(step, why, List.of(), List.of(), Optional.empty(), Optional.of(kind));
     }
 
     /** Whether this is an {@link #otherFormat}. */
     public boolean foundOtherFormat() {
-        return failure.filter(why -> why.startsWith(MISMATCH + FORMAT)).isPresent();
+        return found().equals(Optional.of(DataMismatch.FORMAT));
     }
 
     /** Whether this is a {@link #mismatch}. */
     public boolean foundMismatch() {
-        return failure.filter(why -> why.startsWith(MISMATCH)).isPresent();
+        return found().isPresent();
+    }
+
+    private Optional<DataMismatch> found() {
+        return mismatchKind.or(() -> failure.flatMap(OlderSentences::mismatchKind));
     }
 
     public static StepResult failed(UpgradeStep step, String why) {

@@ -1,5 +1,7 @@
 package io.matriarch.cluster.internal.handover;
 
+import io.matriarch.protocol.internal.condition.OlderSentences;
+
 import io.matriarch.cluster.HandoverProgress;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation.Ending;
@@ -35,9 +37,6 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
 
     /** Of the steps that are aborted if they cannot finish. */
     public static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-    /** Begins the recorded problem of a release that only the operator can take further. */
-    private static final String NO_PRIMARY = "the primary is unreachable or stopped: ";
 
     /** The events that take the place of the current step; mostly none. */
     public List<ClusterEvent> events() {
@@ -193,7 +192,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
                     : Optional.empty();
         }
         return handover.problem()
-                .filter(why -> why.startsWith(NO_PRIMARY)
+                .filter(why -> handover.primaryLost().orElseGet(() -> OlderSentences.primaryLost(why))
                         && handover.moved().size() + 1
                                 < context.state().instances().size())
                 .map(_ -> Ending.through(
@@ -218,10 +217,6 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
                         .isEmpty())
                 .map(id -> leavingOut(id, "its host is unreachable or its PostgreSQL is stopped"))
                 .toList();
-    }
-
-    public String problem(HandoverProgress.Outcome.Lost lost) {
-        return (lost.instances().contains(primary()) ? NO_PRIMARY : "") + lost.why();
     }
 
     private ClusterEvent leavingOut(InstanceId id, String why) {

@@ -1,5 +1,6 @@
 package io.matriarch.cluster.internal.site;
 
+import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.Leadership;
@@ -83,8 +84,9 @@ record SiteChecks(SiteView view) {
                 .filter(id -> !view.streams(id))
                 .forEach(id -> reasons.add("%s does not stream from %s".formatted(id, view.leader())));
         // A function whose library is long gone at both sites must not prevent the switch.
-        view.state().instance(view.leader()).orElseThrow().hostOrNone().software().unlikeItsData().stream()
-                .filter(what -> !what.startsWith("lacks the library"))
+        var software = view.state().instance(view.leader()).orElseThrow().hostOrNone().software();
+        software.ignoring(Software.Missing.LIBRARY)
+                .unlikeItsData()
                 .forEach(what -> reasons.add(view.leader() + " " + what + " (docs/patching.md)"));
         var streaming = view.context().members(view::streams);
         new SiteSteps(view)

@@ -1,5 +1,7 @@
 package io.matriarch.cluster.internal.upgrade;
 
+import io.matriarch.protocol.internal.condition.OlderSentences;
+
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.common.LostHosts;
@@ -45,9 +47,6 @@ final class OfflineUpgrade {
 
     /** How long clients wait for a standby to be linked; one that is slower rejoins later. */
     static final Duration LINK_TIMEOUT = Duration.ofSeconds(60);
-
-    /** Ends the recorded reason of an abort where other standbys have shown that the primary's files are the right ones. */
-    private static final String CLONING = " will be cloned, upgrade again after that";
 
     private final ClusterState state;
     private final MajorUpgrade upgrade;
@@ -301,7 +300,7 @@ final class OfflineUpgrade {
     List<ClusterEvent> abort(String why) {
         var differing = standbys().stream().filter(this::hasMismatch).toList();
         if (differing.isEmpty()) {
-            return abort(why, List.of());
+            return abort(why, List.of(), false);
         }
         var matching = standbys().stream().filter(this::matches).toList();
         var areEnough = isGone(primary)
@@ -310,19 +309,21 @@ final class OfflineUpgrade {
                         && state.standbys().count(matching) >= state.standbys().acknowledgements();
         var names = MemberNames.names(differing);
         return areEnough
-                ? abort(why + "; " + names + CLONING, differing)
+                ? abort(why + "; " + names + " will be cloned, upgrade again after that", differing, true)
                 : abort(
                         "%s; if the primary's files are sound, run `matriarch reinit` for %s and upgrade again"
                                 .formatted(why, names),
-                        differing());
+                        differing(),
+                        false);
     }
 
     /** The members {@code differing} have nothing to undo. They keep their result, and so are not promoted. */
-    private List<ClusterEvent> abort(String why, List<InstanceId> differing) {
+    private List<ClusterEvent> abort(String why, List<InstanceId> differing, boolean clones) {
         var all = state.instances().keySet();
         return List.of(move(UpgradePhase.ABORTING)
                 .inNextEpoch(seen)
                 .failing(why)
+                .cloningDiffering(clones)
                 .hold(all)
                 .order(all.stream().filter(id -> !differing.contains(id)).toList(), UpgradeStep.UNDO)
                 .at(
@@ -469,7 +470,7 @@ final class OfflineUpgrade {
 
     private UpgradeMove restartOn(InstanceId id, Timeline timeline) {
         // A member that still has a mismatch as its result afterwards is cloned.
-        var keeping = upgrade.failure().filter(why -> why.endsWith(CLONING)).isPresent()
+        var keeping = upgrade.clonesDiffering().orElseGet(() -> OlderSentences.clonesDiffering(upgrade.failure().orElse("")))
                 ? List.<InstanceId>of()
                 : differing();
         return move(UpgradePhase.RESTARTING)

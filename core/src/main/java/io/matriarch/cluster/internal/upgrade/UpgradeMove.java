@@ -31,6 +31,7 @@ final class UpgradeMove {
     private Epoch epoch;
     private Optional<Lsn> endOfWal = Optional.empty();
     private Optional<String> failure = Optional.empty();
+    private Optional<Boolean> clonesDiffering = Optional.empty();
     private Optional<MajorUpgradeAdvanced.Primary> primary = Optional.empty();
 
     UpgradeMove(ClusterState state, UpgradePhase phase) {
@@ -99,6 +100,11 @@ final class UpgradeMove {
         return this;
     }
 
+    UpgradeMove cloningDiffering(boolean clones) {
+        clonesDiffering = Optional.of(true).filter(_ -> clones);
+        return this;
+    }
+
     UpgradeMove ledBy(InstanceId instance, SystemIdentifier system, int version, Timeline timeline) {
         primary = Optional.of(new MajorUpgradeAdvanced.Primary(instance, system, version, timeline));
         return release(List.of(instance));
@@ -106,6 +112,6 @@ final class UpgradeMove {
 
     MajorUpgradeAdvanced at(Instant now, String summary) {
         return new MajorUpgradeAdvanced(
-                operation, phase, epoch, held, orders, summary, endOfWal, failure, primary, now);
+                operation, phase, epoch, held, orders, summary, endOfWal, failure, primary, now, clonesDiffering);
     }
 }

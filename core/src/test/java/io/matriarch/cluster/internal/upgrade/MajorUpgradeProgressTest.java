@@ -1,5 +1,8 @@
 package io.matriarch.cluster.internal.upgrade;
 
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import org.jspecify.annotations.Nullable;
+
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -227,6 +230,25 @@ final class MajorUpgradeProgressTest {
         assertThat(agents.run().end().summary()).contains("base/5/100 is missing", "matriarch reinit");
         assertThat(agents.cloned).isEmpty();
         assertThat(agents.phase()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"reworded, true, true", "'pg-test-3 will be cloned, upgrade again after that', , true", "other, , false"})
+    void anAbortClonesByItsFlagOrByTheFailureInAnOlderJournal(String failure, @Nullable Boolean flag, boolean clones) {
+        var agents = started(false);
+        agents.mismatching.add("VERIFY 3");
+        var scene = agents.runUntil(() -> agents.phase().equals(Optional.of(UpgradePhase.ABORTING))).scene;
+        var abort = (MajorUpgradeAdvanced) scene.recorded().getLast();
+        assertThat(abort.clonesDiffering()).contains(true);
+
+        // The state keeps an operation's first failure, so an event of another operation has to come between.
+        for (var operation : List.of(new OperationId("other"), abort.operation())) {
+        scene.happened(new MajorUpgradeAdvanced(
+                operation, abort.phase(), abort.epoch(), abort.held(), abort.orders(), abort.summary(),
+                abort.endOfWal(), Optional.of(failure), abort.primary(), abort.at(), Optional.ofNullable(flag)));
+        }
+
+        assertThat(agents.run().cloned.contains(3)).isEqualTo(clones);
     }
 
     @Test

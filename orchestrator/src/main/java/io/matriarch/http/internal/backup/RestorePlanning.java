@@ -105,8 +105,8 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
                     .flatMap(id -> of.apply(id).obstacle().map(why -> id + ": " + why).stream())
                     .collect(Collectors.joining("; "));
             return hosts.stream()
-                    .filter(id ->
-                            of.apply(id).obstacle().isEmpty() && !obstacles.contains(RestorePlan.LATER_TABLESPACE))
+                    .filter(id -> of.apply(id).obstacle().isEmpty())
+                    .filter(_ -> hosts.stream().map(of).noneMatch(Catalog::obstructsEveryHost))
                     .findFirst()
                     .orElseThrow(() -> new Rejection(Fault.NOT_RESTORABLE, obstacles));
         });

@@ -1,5 +1,7 @@
 package io.matriarch.protocol.internal.backup;
 
+import io.matriarch.protocol.internal.condition.OlderSentences;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
@@ -10,15 +12,17 @@ import java.util.Optional;
  * @param problem why the host has not answered
  * @param installed those major versions of the backups whose programs the host has
  * @param obstacle the answer to a {@code RestoreQuery} that checks: why that restore would fail on this host
+ * @param laterTablespace whether the obstacle is a tablespace that was created after the backup; that holds on every host, although not each can see it
  */
 public record Catalog(
         List<Repository> repositories,
         List<Integer> installed,
         Optional<String> problem,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> obstacle) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> obstacle,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> laterTablespace) {
 
     public Catalog(List<Repository> repositories, List<Integer> installed, Optional<String> problem) {
-        this(repositories, installed, problem, Optional.empty());
+        this(repositories, installed, problem, Optional.empty(), Optional.empty());
     }
 
     public Catalog {
@@ -28,6 +32,16 @@ public record Catalog(
 
     public static Catalog unknown(String why) {
         return new Catalog(List.of(), List.of(), Optional.of(why));
+    }
+
+    /** The answer to a check that has found an obstacle. */
+    public static Catalog obstructed(String why, boolean laterTablespace) {
+        return new Catalog(List.of(), List.of(), Optional.empty(), Optional.of(why), Optional.of(laterTablespace));
+    }
+
+    /** Whether its obstacle rules out the other hosts too. */
+    public boolean obstructsEveryHost() {
+        return laterTablespace.orElseGet(() -> OlderSentences.laterTablespace(obstacle.orElse("")));
     }
 
     /**

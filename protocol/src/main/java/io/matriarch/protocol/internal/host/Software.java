@@ -22,12 +22,6 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
 
     public static final Software NONE = new Software(new TreeMap<>(), List.of(), false);
 
-    /** What is missing where a database refuses every login. Its name follows. */
-    public static final String FOR_LOGIN = "locale or a library of database ";
-
-    /** What is missing where a database does not answer. Its name follows. */
-    public static final String SURVEY = "survey of database ";
-
     /** Of each kind, so that reports and the state stay small. */
     private static final int MOST = 64;
 
@@ -38,6 +32,32 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
      */
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
     public record Collation(String version, String order, Optional<String> builtWith) {}
+
+    /** The kinds of entries in {@code missing}. Each entry begins with its kind's spelling, which journals and {@link SoftwareQuery} have too. */
+    public enum Missing {
+        /** A database refuses every login. It comes before {@link #LOCALE}, whose spelling it begins with. */
+        LOGIN("locale or a library of database "),
+        /** A database does not answer. */
+        SURVEY("survey of database "),
+        LOCALE("locale "),
+        LIBRARY("library "),
+        EXTENSION("extension ");
+
+        private final String spelling;
+
+        Missing(String spelling) {
+            this.spelling = spelling;
+        }
+
+        /** The row for {@link Software#of} that reports {@code name} as missing. */
+        public String row(String name) {
+            return "missing|" + spelling + name.replace('|', '_');
+        }
+
+        private boolean isKindOf(String entry) {
+            return Stream.of(values()).filter(kind -> entry.startsWith(kind.spelling)).findFirst().equals(Optional.of(this));
+        }
+    }
 
     public Software {
         collations = Collections.unmodifiableSortedMap(new TreeMap<>(collations));
@@ -109,9 +129,19 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
         return new Software(unknown, missing, false);
     }
 
+    /** The same as if nothing of that kind were missing. */
+    public Software ignoring(Missing kind) {
+        return new Software(collations, missing.stream().filter(what -> !kind.isKindOf(what)).toList(), verified);
+    }
+
+    /** Whether it lacks something of that kind that {@code other} does not lack. */
+    boolean lacks(Missing kind, Software other) {
+        return missing.stream().anyMatch(what -> kind.isKindOf(what) && !other.missing.contains(what));
+    }
+
     /** Whether something that this host lacks has kept a collation of {@code primary} from being compared. */
     boolean hidesCollationOf(Software primary) {
         return !collations.keySet().containsAll(primary.collations.keySet())
-                && missing.stream().anyMatch(what -> what.startsWith("locale") || what.startsWith(SURVEY));
+                && Stream.of(Missing.LOGIN, Missing.SURVEY, Missing.LOCALE).anyMatch(kind -> lacks(kind, NONE));
     }
 }

@@ -92,7 +92,7 @@ public record Standing(ClusterState state, InstanceState member) {
                 ? Optional.of(MemberStatus.SORTS_DIFFERENTLY)
                 : Optional.of(MemberStatus.WITHDRAWN)
                         .filter(_ -> phase.isWithin(HostWork.Phase.LEAVING, HostWork.Phase.RETURNING)
-                                || differences().stream().anyMatch(what -> what.contains(Software.FOR_LOGIN)));
+                                || software().lacks(Software.Missing.LOGIN, ofLeader()));
     }
 
     private Software software() {

@@ -318,6 +318,9 @@ public record BackupRecovery(
     }
 
     private IOException failure(Commands.Ran.Exited exited, FetchedWal fetched) {
+        if (exited.errors().contains("Tablespace/CREATE") && exited.errors().contains("pg_tblspc")) {
+            return new RestoreCheck.LaterTablespace(source.plan());
+        }
         var said = whyNotRecovered(exited);
         if (!exited.errors().contains(MISSED)) {
             return exited.errors().contains(WITHIN_BACKUP) ? new TargetNotAfterBackup(said) : new IOException(said);
@@ -333,10 +336,7 @@ public record BackupRecovery(
         return RestorePlan.isSearchedFor(restoration.target()) ? new TargetNotAfterBackup(why) : new IOException(why);
     }
 
-    private String whyNotRecovered(Commands.Ran.Exited exited) {
-        if (exited.errors().contains("Tablespace/CREATE") && exited.errors().contains("pg_tblspc")) {
-            return laterTablespace(source.plan());
-        }
+    private static String whyNotRecovered(Commands.Ran.Exited exited) {
         var said = exited.errors()
                 .lines()
                 .filter(line -> line.matches(".*(last completed transaction|FATAL:|PANIC:|ERROR: \\[|\\[\\w+Error]).*"))
@@ -348,11 +348,5 @@ public record BackupRecovery(
                 + (said.isEmpty()
                         ? "exit code " + exited.code()
                         : String.join("; ", said.subList(Math.max(0, said.size() - 4), said.size())));
-    }
-
-    static String laterTablespace(RestorePlan plan) {
-        return RestorePlan.LATER_TABLESPACE
-                + " %s began, and replaying that would write to its location, which may be in use: use a later backup, or a new cluster on other hosts (pg_pitr)"
-                        .formatted(plan.backup().label());
     }
 }

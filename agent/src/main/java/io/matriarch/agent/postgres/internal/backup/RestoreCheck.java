@@ -1,5 +1,7 @@
 package io.matriarch.agent.postgres.internal.backup;
 
+import io.matriarch.recovery.internal.RestorePlan;
+
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.internal.directory.DataReplacement;
 import io.matriarch.agent.postgres.internal.directory.RestoredData;
@@ -33,12 +35,22 @@ import java.util.Optional;
  */
 public record RestoreCheck(Home home, RestoreSources.Source source, RecoveryTarget target, boolean isCopy) {
 
+    /** The recovery would replay the creation of a tablespace. A later backup may avoid that, but no other host does. */
+    public static final class LaterTablespace extends IOException {
+        private static final long serialVersionUID = 1;
+
+        LaterTablespace(RestorePlan plan) {
+            super("a tablespace was created after backup %s began, and replaying that would write to its location, which may be in use: use a later backup, or a new cluster on other hosts (pg_pitr)"
+                    .formatted(plan.backup().label()));
+        }
+    }
+
     /** @throws IOException with the first obstacle */
     public void require() throws IOException {
         var manifest = source.manifest();
         for (var link : manifest.lacks(home.data())) {
             if (replaysCreationOf(link)) {
-                throw new IOException(BackupRecovery.laterTablespace(source.plan()));
+                throw new LaterTablespace(source.plan());
             }
         }
         for (var need : needs(manifest).entrySet()) {

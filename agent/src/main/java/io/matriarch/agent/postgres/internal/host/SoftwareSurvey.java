@@ -101,7 +101,7 @@ public final class SoftwareSurvey {
             }
             if (found.isEmpty() && firstAnswers.hasPassed()) {
                 databases.forEach(database ->
-                        rows.putIfAbsent(database, List.of("missing|" + Software.SURVEY + database.replace('|', '_'))));
+                        rows.putIfAbsent(database, List.of(Software.Missing.SURVEY.row(database))));
             }
             if (asksAll) {
                 due = waiting.deadline(INTERVAL.plusNanos(
@@ -130,7 +130,7 @@ public final class SoftwareSurvey {
                 when state.matches("22023|XX000|58P01|42501") -> {
                     LOG.debug("cannot survey database {}: {}", database, why);
                     // What is known of its collations stays.
-                    var missing = "missing|" + Software.FOR_LOGIN + database.replace('|', '_');
+                    var missing = Software.Missing.LOGIN.row(database);
                     yield Optional.of(Stream.concat(rows.getOrDefault(database, List.of()).stream(), Stream.of(missing))
                             .distinct()
                             .toList());

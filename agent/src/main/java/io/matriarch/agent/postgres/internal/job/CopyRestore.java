@@ -51,7 +51,8 @@ record CopyRestore(JobRun run, int niceness) {
             restore(source, target);
         } catch (IOException e) {
             // No manifest shows a tablespace that was created and dropped again.
-            if (source.equals(sources.getFirst()) || !ServerFiles.describe(e).contains(RestorePlan.LATER_TABLESPACE)) {
+            var isTooOld = e instanceof RestoreCheck.LaterTablespace || e.getCause() instanceof RestoreCheck.LaterTablespace;
+            if (source.equals(sources.getFirst()) || !isTooOld) {
                 throw e;
             }
             restore(sources.getFirst(), target);

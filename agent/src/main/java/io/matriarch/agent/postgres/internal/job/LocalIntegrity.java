@@ -171,14 +171,14 @@ public final class LocalIntegrity implements IntegrityWork {
         try {
             var among = repositories.of(settings, query.flatMap(RestoreQuery::job));
             return query.filter(RestoreQuery::checks)
-                    .map(asked -> new Catalog(List.of(), List.of(), Optional.empty(), obstacle(settings, among, asked)))
+                    .map(asked -> check(settings, among, asked))
                     .orElseGet(() -> repositories.read(among, query.map(RestoreQuery::restoration), LISTING));
         } catch (IOException e) {
             return Catalog.unknown(ServerFiles.describe(e));
         }
     }
 
-    private Optional<String> obstacle(ServerSettings settings, List<BackrestRepository> among, RestoreQuery asked) {
+    private Catalog check(ServerSettings settings, List<BackrestRepository> among, RestoreQuery asked) {
         try {
             var sources = host.sources().leadingTo(settings.instance(), among, asked.restoration());
             var source = asked.job().orElse(null) instanceof SideJob.Drill drill && drill.oldest()
@@ -191,9 +191,9 @@ public final class LocalIntegrity implements IntegrityWork {
                             asked.restoration().target(),
                             asked.job().isPresent())
                     .require();
-            return Optional.empty();
+            return new Catalog(List.of(), List.of(), Optional.empty());
         } catch (IOException e) {
-            return Optional.of(ServerFiles.describe(e));
+            return Catalog.obstructed(ServerFiles.describe(e), e instanceof RestoreCheck.LaterTablespace);
         }
     }
 

@@ -51,15 +51,22 @@ public final class AutoConfiguration {
         return !takeOut().isEmpty();
     }
 
-    /** The same, and remembers it for {@link #sentences}; the server has to read its configuration if it returns true. */
+    /** The same, and remembers it for {@link #alterations}; the server has to read its configuration if it returns true. */
     public synchronized boolean cleanWhileRunning() throws IOException {
         var names = takeOut();
         removed.addAll(names);
         return !names.isEmpty();
     }
 
-    /** What is set, and what this agent has taken out. Names only: a value may be a secret. */
-    public synchronized List<String> sentences() {
+    /**
+     * Names only: a value may be a secret.
+     *
+     * @param overridden the parameters that are set
+     * @param sentences what is set, and what this agent has taken out
+     */
+    public record Alterations(List<String> overridden, List<String> sentences) {}
+
+    public synchronized Alterations alterations() {
         var sentences = new ArrayList<String>();
         if (!set.isEmpty()) {
             sentences.add(ParameterReport.overriding(set));
@@ -68,7 +75,7 @@ public final class AutoConfiguration {
             sentences.add("ALTER SYSTEM of %s was undone: replication or durability depends on it"
                     .formatted(String.join(", ", removed)));
         }
-        return sentences;
+        return new Alterations(set, sentences);
     }
 
     /** The server is started again. */

@@ -256,10 +256,11 @@ public final class DeclaredParameters {
 
     /** What the server says, with what is known here; {@code version} is the declared major one. */
     public PostgresReport complete(
-            PostgresReport said, Optional<Integer> version, Optional<ContentsReport> contents, List<String> altered) {
+            PostgresReport said, Optional<Integer> version, Optional<ContentsReport> contents, AutoConfiguration.Alterations altered) {
         var substitute = said.version()
                 .map(full -> full / 10_000)
                 .filter(major -> version.isPresent() && !version.get().equals(major));
+        var sentences = Optional.of(altered.sentences()).filter(some -> !some.isEmpty());
         return said.parameters()
                 .map(parameters -> said.with(new ParameterReport(
                         parameters.declared(),
@@ -269,9 +270,11 @@ public final class DeclaredParameters {
                         substitute,
                         Optional.of(missing).filter(some -> !some.isEmpty()),
                         contents,
-                        Optional.of(altered).filter(some -> !some.isEmpty()),
+                        sentences,
                         parameters.slots(),
-                        parameters.tls())))
+                        parameters.tls(),
+                        Optional.empty(),
+                        sentences.map(_ -> altered.overridden()))))
                 .orElse(said);
     }
 

@@ -1,0 +1,5 @@
+/** Typed conditions, and the one place that reads the sentences of older agents and journals. */
+@NullMarked
+package io.matriarch.protocol.internal.condition;
+
+import org.jspecify.annotations.NullMarked;
