@@ -1,5 +1,9 @@
 package io.matriarch.server;
 
+import io.matriarch.runtime.internal.HostAliases;
+import java.net.InetAddress;
+import io.matriarch.host.internal.etcd.InstanceAddresses;
+
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.setup.Setup;
@@ -199,11 +203,14 @@ public final class Orchestrator implements AutoCloseable {
             EtcdSettings etcds,
             JdbcEventLog eventLog,
             ActorSystem<Void> system) {
+        var programs = connector.hostPrograms();
         var voters = new ProbedVoters(
                 state -> etcds.asOrchestrator(etcds.inUse(state.name(), state.settings())),
+                new InstanceAddresses(
+                        programs::addresses, new HostAliases(InetAddress::getAllByName), InstantSource.system()),
                 InstantSource.system(),
                 Sleeper.system());
-        var access = new HostAccess(connector.hostPrograms(), voters, new Semaphore(0));
+        var access = new HostAccess(programs, voters, new Semaphore(0));
         keep(new HostCoordinator(
                 clusters,
                 changed,

@@ -1,5 +1,7 @@
 package io.matriarch.ssh;
 
+import java.util.Optional;
+
 import io.matriarch.cluster.internal.host.FleetHost;
 import io.matriarch.failover.Timings;
 import io.matriarch.fleet.internal.host.HostPrograms;
@@ -11,27 +13,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** Runs {@code maintain.sh} in a session of its own. */
+/** Runs {@code maintain.sh} and {@code addresses.sh}, each in a session of its own. */
 record SshHostPrograms(SshConnector connector, AgentInstallation installation) implements HostPrograms {
 
     private static final String SCRIPT = RemoteScript.read("maintain.sh");
+    private static final String ADDRESSES = RemoteScript.read("addresses.sh");
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     @Override
     public HostPrograms.Result run(FleetHost host, OperationId operation, HostPrograms.Action action) {
-        var settings = host.cluster().settingsOf(host.id());
-        var profile = new NodeProfile(
-                host.id(),
-                host.member().spec().address(),
-                settings,
-                Standing.members(host.cluster()),
-                Timings.of(settings).lease());
         var arguments = List.of(
                 AgentHost.home(installation, host.id()),
                 operation.value(),
                 action.name().toLowerCase(Locale.ROOT),
                 host.work().flatMap(HostWork::failure).isPresent() ? "await" : "start");
-        try (var session = connector.connectAside(profile)) {
+        try (var session = connector.connectAside(profile(host))) {
             var answer = session.feed(SCRIPT, arguments, new byte[0], TIMEOUT);
             if (!answer.succeeded()) {
                 return new HostPrograms.Result.Unknown(answer.complaint());
@@ -44,5 +40,26 @@ record SshHostPrograms(SshConnector connector, AgentInstallation installation) i
         } catch (SshFailure failure) {
             return new HostPrograms.Result.Unknown(failure.why());
         }
+    }
+
+    @Override
+    public Optional<List<String>> addresses(FleetHost host) {
+        try (var session = connector.connectAside(profile(host))) {
+            return session.feed(ADDRESSES, List.of(), new byte[0], TIMEOUT)
+                    .value("addresses")
+                    .map(line -> List.of(line.split(" ", -1)));
+        } catch (SshFailure unreachable) {
+            return Optional.empty();
+        }
+    }
+
+    private static NodeProfile profile(FleetHost host) {
+        var settings = host.cluster().settingsOf(host.id());
+        return new NodeProfile(
+                host.id(),
+                host.member().spec().address(),
+                settings,
+                Standing.members(host.cluster()),
+                Timings.of(settings).lease());
     }
 }

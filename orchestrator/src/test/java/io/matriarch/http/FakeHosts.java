@@ -1,5 +1,7 @@
 package io.matriarch.http;
 
+import java.util.Optional;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.internal.host.EtcdHosts;
@@ -20,6 +22,11 @@ public final class FakeHosts implements HostPrograms, EtcdVoters {
     public HostPrograms.Result run(FleetHost host, OperationId operation, HostPrograms.Action action) {
         assertThat(action).isEqualTo(HostPrograms.Action.CHECK);
         return check;
+    }
+
+    @Override
+    public Optional<List<String>> addresses(FleetHost host) {
+        return Optional.empty();
     }
 
     @Override

@@ -1,9 +1,12 @@
 package io.matriarch.fleet.internal.host;
 
+import java.util.List;
+import java.util.Optional;
+
 import io.matriarch.cluster.internal.host.FleetHost;
 import io.matriarch.protocol.id.OperationId;
 
-/** Runs the maintenance program of hosts. Calls block for a limited time. */
+/** Runs the maintenance program of hosts, and lists their addresses. Calls block for a limited time. */
 public interface HostPrograms {
 
     enum Action {
@@ -25,4 +28,7 @@ public interface HostPrograms {
 
     /** Each action runs once for an operation, however often this is called. */
     Result run(FleetHost host, OperationId operation, Action action);
+
+    /** The addresses of the host's network interfaces, without loopback addresses. Empty if the host does not answer. */
+    Optional<List<String>> addresses(FleetHost host);
 }
