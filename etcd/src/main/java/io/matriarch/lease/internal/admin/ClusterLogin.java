@@ -30,6 +30,11 @@ public record ClusterLogin(ClusterName cluster, String namespace) {
                 .formatted(name.substring(0, Math.min(name.length(), LONGEST_NAME)), digest.getMostSignificantBits());
     }
 
+    /** Whether this name has the form of {@link #user}. */
+    public static boolean isUser(String name) {
+        return name.matches(".+\\.[0-9a-f]{16}");
+    }
+
     /** The cluster's keys, and the key of a virtual IP, which it may get later. Each prefix ends with a slash. */
     public List<String> prefixes() {
         return List.of(

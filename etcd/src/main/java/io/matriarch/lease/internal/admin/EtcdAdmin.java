@@ -1,5 +1,8 @@
 package io.matriarch.lease.internal.admin;
 
+import java.util.ArrayList;
+import java.util.function.Predicate;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.etcd.jetcd.api.AlarmRequest;
@@ -8,7 +11,10 @@ import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthRoleAddRequest;
 import io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
 import io.etcd.jetcd.api.AuthUserAddRequest;
+import io.etcd.jetcd.api.AuthRoleGetRequest;
 import io.etcd.jetcd.api.AuthUserGetRequest;
+import io.etcd.jetcd.api.AuthUserListRequest;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.ClusterGrpc;
@@ -146,10 +152,19 @@ public final class EtcdAdmin implements AutoCloseable {
 
     /** Returns an empty text for a key that does not exist. */
     public String value(String key) throws IOException {
-        var found = call(
-                KVGrpc.getRangeMethod(),
-                RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
-        return found.getKvsCount() == 0 ? "" : found.getKvs(0).getValue().toStringUtf8();
+        return get(key).map(found -> found.getValue().toStringUtf8()).orElse("");
+    }
+
+    /** Empty unless the key exists and is bound to a lease. */
+    public Optional<String> leasedValue(String key) throws IOException {
+        return get(key).filter(found -> found.getLease() != 0)
+                .map(found -> found.getValue().toStringUtf8());
+    }
+
+    private Optional<KeyValue> get(String key) throws IOException {
+        var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
+        return call(KVGrpc.getRangeMethod(), request.build()).getKvsList().stream()
+                .findFirst();
     }
 
     /** etcd 3.4 has no request for this, but its refusal of an unknown user tells. */
@@ -172,6 +187,39 @@ public final class EtcdAdmin implements AutoCloseable {
 
     public void enableAuthentication() throws IOException {
         call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+    }
+
+    public List<String> users() throws IOException {
+        return List.copyOf(call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
+                .getUsersList());
+    }
+
+    /** Returns a test for the keys that the roles of this user permit it to write. */
+    public Predicate<String> writableBy(String user) throws IOException {
+        var roles = call(
+                        AuthGrpc.getUserGetMethod(),
+                        AuthUserGetRequest.newBuilder().setName(user).build())
+                .getRolesList();
+        if (roles.contains("root")) {
+            return _ -> true;
+        }
+        var permissions = new ArrayList<Permission>();
+        for (var role : roles) {
+            permissions.addAll(call(
+                            AuthGrpc.getRoleGetMethod(),
+                            AuthRoleGetRequest.newBuilder().setRole(role).build())
+                    .getPermList());
+        }
+        return key -> permissions.stream()
+                .anyMatch(one -> one.getPermType() != Permission.Type.READ && covers(one, ByteString.copyFromUtf8(key)));
+    }
+
+    private static boolean covers(Permission permission, ByteString key) {
+        var order = ByteString.unsignedLexicographicalComparator();
+        var end = permission.getRangeEnd();
+        return end.isEmpty()
+                ? key.equals(permission.getKey())
+                : order.compare(permission.getKey(), key) <= 0 && (end.equals(end("")) || order.compare(key, end) < 0);
     }
 
     /** Whether this user exists and has the role of the same name. */

@@ -31,10 +31,7 @@ public record EtcdCredentials(
     /** Runs once the files are written and etcd has a leader. Returns why it has not completed. */
     public Optional<Finding> createUsers(Consumer<String> progress, Sleeper sleeper) throws InterruptedException {
         try {
-            if (!userSteps.isEmpty()) {
-                users.orElseThrow().apply(progress, sleeper);
-            }
-            return Optional.empty();
+            return userSteps.isEmpty() ? Optional.empty() : users.orElseThrow().apply(progress, sleeper);
         } catch (IOException failed) {
             return Optional.of(Findings.error(
                     "etcd",

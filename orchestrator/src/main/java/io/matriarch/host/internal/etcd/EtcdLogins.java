@@ -76,7 +76,10 @@ public record EtcdLogins(EtcdCertificates certificates, LoginFiles files) {
                 new EtcdProbe(new EtcdAccess(Optional.of(authority.trustedPem()), Optional.of(root), Optional.empty()));
         var users = new EtcdUsers(
                 asRoot, urls, declared, files.issuedBy(authority.trustedPem()), needsShared, password(authority));
-        return new EtcdCredentials(hosts, clients, Optional.of(users), users.plan(), base.findings());
+        var plan = users.plan();
+        var findings =
+                Stream.concat(base.findings().stream(), plan.refusal().stream()).toList();
+        return new EtcdCredentials(hosts, clients, Optional.of(users), plan.steps(), findings);
     }
 
     static boolean needsShared(Stream<HostSpec.Instance> instances) {

@@ -1,5 +1,7 @@
 package io.matriarch.host.internal.etcd;
 
+import java.util.Optional;
+
 import io.matriarch.host.Finding;
 import io.matriarch.host.internal.survey.Findings;
 import io.matriarch.lease.internal.admin.ClusterLogin;
@@ -45,27 +47,36 @@ record EtcdUsers(
         }
     }
 
-    private record Missing(String url, List<User> users, boolean authenticates) {}
+    private record Missing(String url, List<User> users, boolean authenticates, Optional<Finding> refusal) {}
+
+    /** @param refusal why authentication must not be turned on */
+    record Plan(List<String> steps, Optional<Finding> refusal) {}
 
     /** An etcd that does not answer yet is planned as empty. {@link #apply} asks it again. */
-    List<String> plan() {
+    Plan plan() {
         Missing missing;
         try {
             missing = missing();
         } catch (IOException notRunning) {
-            missing = new Missing(urls.getFirst(), needed(false), false);
+            missing = new Missing(urls.getFirst(), needed(false), false, Optional.empty());
         }
         var steps =
                 new ArrayList<>(missing.users().stream().map(User::description).toList());
-        if (enables(missing)) {
+        if (enables(missing.authenticates())) {
             steps.add(ENABLE);
         }
-        return steps;
+        return new Plan(steps, missing.refusal());
     }
 
-    /** A user gets its role last, and authentication follows all users, so the next run completes an interrupted one. */
-    void apply(Consumer<String> progress, Sleeper sleeper) throws IOException, InterruptedException {
+    /**
+     * A user gets its role last, and authentication follows all users, so the next run completes an interrupted one. Returns the refusal, if
+     * there is one, without changing anything.
+     */
+    Optional<Finding> apply(Consumer<String> progress, Sleeper sleeper) throws IOException, InterruptedException {
         var missing = missing();
+        if (missing.refusal().isPresent()) {
+            return missing.refusal();
+        }
         var pause = missing.authenticates() ? BETWEEN_CHANGES : Duration.ZERO;
         try (var etcd = root.admin(missing.url())) {
             for (var user : missing.users()) {
@@ -86,15 +97,16 @@ record EtcdUsers(
                 etcd.grantOwnRole(user.name());
                 sleeper.sleep(pause);
             }
-            if (enables(missing)) {
+            if (enables(missing.authenticates())) {
                 progress.accept(ENABLE);
                 etcd.enableAuthentication();
             }
         }
+        return Optional.empty();
     }
 
-    private boolean enables(Missing missing) {
-        return !missing.authenticates() && !declared.isEmpty();
+    private boolean enables(boolean authenticates) {
+        return !authenticates && !declared.isEmpty();
     }
 
     private Missing missing() throws IOException {
@@ -106,7 +118,8 @@ record EtcdUsers(
                     users.add(user);
                 }
             }
-            return new Missing(etcd.url(), users, authenticates);
+            var refusal = enables(authenticates) ? ForeignClusters.lockedOut(etcd) : Optional.<Finding>empty();
+            return new Missing(etcd.url(), users, authenticates, refusal);
         });
     }
 

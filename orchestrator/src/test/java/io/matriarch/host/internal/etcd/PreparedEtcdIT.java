@@ -290,6 +290,54 @@ final class PreparedEtcdIT {
     }
 
     @Test
+    void authenticationStaysOffWhileItWouldLockOutARunningPatroni() throws Exception {
+        declareLogins("pg-a");
+        var plannedBefore = bootstrap(now);
+        var admin = local(EtcdCertificates.DIRECTORY + "/root.pem");
+        var leased = " --lease " + etcdctl(admin, "lease grant 600").split(" ", -1)[1];
+        for (var key : List.of(
+                "/pg/pg-b/epoch 1",
+                "/pg/pg-b/leader pg-b-1" + leased,
+                "/pg/pg-b/members/pg-b-1 {\"version\":\"0.3.0\"}" + leased,
+                "/pg/.address/pg-b/leader pg-b-1" + leased,
+                "/pg/building/members/building-1 {\"version\":\"0.3.0\"}" + leased,
+                "/pg/stopped/members/one {\"version\":\"3.0.2\"}",
+                "/pg/released/epoch 1",
+                "/pg/released/members/one {\"version\":\"3.0.2\"}" + leased,
+                "/service/other/leader one" + leased)) {
+            assertThat(etcdctl(admin, "put " + key)).isEqualTo("OK");
+        }
+
+        assertThat(Hosts.problems(prepare(now).findings()))
+                .singleElement()
+                .asString()
+                .startsWith("ERROR logins")
+                .contains("under /pg/released/, /service/other/,");
+        assertThat(plannedBefore.createUsers(_ -> {}, _ -> {})).isPresent();
+        assertThat(etcdctl(admin, "user list")).isEmpty();
+
+        for (var request : List.of(
+                "user add patroni:secret",
+                "role add patroni",
+                "user grant-role patroni patroni",
+                "role grant-permission patroni --prefix read /",
+                "role grant-permission patroni --prefix readwrite /pg/released/",
+                "user add matriarch --no-password",
+                "role add matriarch",
+                "user grant-role matriarch matriarch",
+                "role grant-permission matriarch --prefix readwrite /")) {
+            etcdctl(admin, request);
+        }
+        assertThat(prepare(now).findings()).singleElement().asString().contains("under /service/other/,");
+
+        etcdctl(admin, "role grant-permission patroni --prefix readwrite /service/");
+        var planned = prepare(now);
+        assertThat(planned.findings()).isEmpty();
+        createUsers(planned);
+        assertThat(as("pg-a", "get /pg/pg-b/leader")).contains("permission denied");
+    }
+
+    @Test
     void everyOrchestratorSendsAClusterItsLoginOrNothing() throws Exception {
         declareLogins("pg-a");
         var cluster = new ClusterName("pg-a");
