@@ -10,8 +10,8 @@ import io.matriarch.protocol.id.ClusterName;
 public interface EventFeed {
 
     /**
-     * The events with sequence numbers from {@code fromSequence} (1 is the first) on, in order and without a gap; then, without
-     * an end, those to come, each a fraction of a second after it was persisted. Fails when the journal cannot be read.
+     * The events with sequence numbers from {@code fromSequence} (1 is the first) on, in order; then, without an end, those to come, each a
+     * fraction of a second after it was persisted. Passes over the gaps of an old journal. Fails when the journal cannot be read.
      */
     Source<EventLog.Entry, NotUsed> from(ClusterName cluster, long fromSequence);
 }

@@ -1,8 +1,16 @@
 package io.matriarch.persistence.projection;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.time.Duration;
+import io.matriarch.persistence.journal.internal.IndexedJournalDao;
+import io.matriarch.persistence.journal.SharedDatabase;
+
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.japi.Pair;
+import akka.pattern.Patterns;
+import akka.persistence.jdbc.db.SlickDatabase;
 import akka.persistence.jdbc.query.javadsl.JdbcReadJournal;
 import akka.persistence.query.EventEnvelope;
 import akka.persistence.query.PersistenceQuery;
@@ -13,6 +21,7 @@ import io.matriarch.persistence.serialization.AttributedEvent;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.Optional;
+import scala.jdk.javaapi.FutureConverters;
 
 /** The feed from the journal of an actor system, whoever of several orchestrators writes it. Polls four times a second. */
 public final class JournalEventFeed implements EventFeed {
@@ -20,7 +29,10 @@ public final class JournalEventFeed implements EventFeed {
     /** For each page of a query H2 reads and sorts all events up to the query's end, so that end has to be near. */
     private static final int USUAL_RANGE = 500;
 
+    private final ActorSystem<?> system;
     private final JdbcReadJournal journal;
+    private final SlickDatabase database;
+    private final Duration refreshInterval;
     private final int range;
 
     public JournalEventFeed(ActorSystem<?> system) {
@@ -29,18 +41,39 @@ public final class JournalEventFeed implements EventFeed {
 
     /** @param range how many sequence numbers one query covers */
     public JournalEventFeed(ActorSystem<?> system, int range) {
+        this.system = system;
         this.range = range;
+        var config = system.settings().config().getConfig(JdbcReadJournal.Identifier());
+        database = new SharedDatabase(system.classicSystem()).database(config);
+        refreshInterval = config.getDuration("refresh-interval");
         journal = PersistenceQuery.get(system).getReadJournalFor(JdbcReadJournal.class, JdbcReadJournal.Identifier());
     }
 
     @Override
     public Source<EventLog.Entry, NotUsed> from(ClusterName cluster, long fromSequence) {
-        return Source.unfold(
-                        Math.clamp(fromSequence, 1, Long.MAX_VALUE / 2),
-                        first -> Optional.of(Pair.create(first + range, first)))
-                .flatMapConcat(
-                        first -> journal.eventsByPersistenceId(PersistenceIds.of(cluster), first, first + range - 1))
+        var id = PersistenceIds.of(cluster);
+        return Source.unfoldAsync(Math.clamp(fromSequence, 1, Long.MAX_VALUE / 2), first -> nextRange(id, first))
+                .flatMapConcat(events -> events)
                 .map(JournalEventFeed::entry);
+    }
+
+    /**
+     * Returns the events from {@code first} on that are in the journal now, and the number to go on with. The plugin's live query is of no use
+     * here, because it ends only with an event that has the last number of its range, and an old journal may lack that event.
+     */
+    private CompletionStage<Optional<Pair<Long, Source<EventEnvelope, NotUsed>>>> nextRange(String id, long first) {
+        return FutureConverters.asJava(IndexedJournalDao.highest(database.database(), id))
+                .thenCompose(highest -> {
+                    var last = Math.min((Long) highest, first + range - 1);
+                    return last < first
+                            ? Patterns.after(refreshInterval, system, () -> step(first, Source.empty()))
+                            : step(last + 1, journal.currentEventsByPersistenceId(id, first, last));
+                });
+    }
+
+    private static CompletionStage<Optional<Pair<Long, Source<EventEnvelope, NotUsed>>>> step(
+            long next, Source<EventEnvelope, NotUsed> events) {
+        return CompletableFuture.completedFuture(Optional.of(Pair.create(next, events)));
     }
 
     private static EventLog.Entry entry(EventEnvelope envelope) {

@@ -35,8 +35,13 @@ public final class IndexedJournalDao extends DefaultJournalDao {
     }
 
     @Override
-    @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot express the variance of Slick's effect type.
     public Future<Object> highestSequenceNr(String persistenceId, long from) {
+        return highest(db(), persistenceId);
+    }
+
+    /** The last sequence number as a {@code Long}, or 0 without events. Does not block. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot express the variance of Slick's effect type.
+    public static Future<Object> highest(JdbcBackend.DatabaseDef database, String persistenceId) {
         SimpleJdbcAction action = new SimpleJdbcAction<Long>(context -> {
             try {
                 return highest(context.connection(), persistenceId);
@@ -44,7 +49,7 @@ public final class IndexedJournalDao extends DefaultJournalDao {
                 throw new IllegalStateException(failure.getMessage(), failure);
             }
         });
-        return db().run(action);
+        return database.run(action);
     }
 
     /** The last sequence number, or 0 without events. */
