@@ -7,6 +7,7 @@ import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.backup.RestoreProgress;
 import io.matriarch.cluster.internal.drain.Drain;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.InstanceTask;
@@ -90,9 +91,17 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
                 .shownIn(new Progress(
                         "running",
                         task.startedAt(),
-                        "%s to finish the %s".formatted(instance, task.kind().word()),
+                        waitsFor(),
                         task.startedAt().plus(limit),
                         Progress.OVERDUE));
+    }
+
+    private String waitsFor() {
+        var isRestored = task.kind() == TaskKind.RESTORE
+                && context.seen().node(instance).report().flatMap(report -> report.outcomeOf(id())).isPresent();
+        return isRestored && context.seen().key() instanceof LeaderKey.Unknown(var why)
+                ? "etcd, because %s needs the leader key to start on the restored data: %s".formatted(instance, why)
+                : "%s to finish the %s".formatted(instance, task.kind().word());
     }
 
     /** Of a restart that has not been sent. */

@@ -91,6 +91,19 @@ class RestoreProgressTest {
     }
 
     @Test
+    void leavesThePrimaryRunningUntilEtcdAnswers() {
+        var scene = withBackups().commanded(RESTORE).etcdFallsSilent();
+        scene.workEnded(1, operation(scene), Optional.empty()).react();
+
+        assertThat(scene.state().change()).isEmpty();
+        var waiting = RunningOperations.of(scene.state(), scene.seen(), scene.now()).getFirst();
+        assertThat(waiting.progress().waitsFor()).startsWith("etcd");
+        assertThat(scene.decide(waiting.exits().getFirst().command())).isInstanceOf(Decision.Accepted.class);
+
+        assertThat(scene.leaderKeyHeldBy(1).react().recorded()).last().isInstanceOf(FailoverStarted.class);
+    }
+
+    @Test
     void hasCostNothingWhenItFails() {
         var scene = withBackups().commanded(RESTORE);
         scene.workEnded(1, operation(scene), Optional.of("no such restore point"))

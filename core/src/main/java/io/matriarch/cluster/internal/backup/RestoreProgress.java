@@ -4,6 +4,7 @@ import io.matriarch.cluster.internal.catalog.CatalogDecisions;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.Observations;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.InstanceTask;
@@ -39,7 +40,8 @@ public final class RestoreProgress {
         if (failure.isPresent()) {
             return List.of(new InstanceTaskFailed(task.operation(), instance.id(), failure.get(), now));
         }
-        return state.change().isPresent()
+        // The agent stops PostgreSQL and replaces the data directory before it asks for the leader key.
+        return state.change().isPresent() || seen.key() instanceof LeaderKey.Unknown
                 ? List.of()
                 : CatalogDecisions.onRestore(
                         state, new FailoverDecision(state, seen, now).afterRestore(instance.id(), task));
