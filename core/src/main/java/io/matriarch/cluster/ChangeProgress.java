@@ -1,5 +1,7 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.common.Endings;
+
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.RestoreProgress;
 import io.matriarch.cluster.internal.common.MembershipProgress;
@@ -22,9 +24,7 @@ import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.TimelineNumbers;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
-import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.RevocationAbandoned;
-import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
@@ -289,8 +289,7 @@ final class ChangeProgress {
                         .map("%s has restarted in the meantime and may have accepted writes"::formatted))
                 .or(() -> found(change).outrun())
                 .or(() -> failure.filter(_ -> !Promotion.outlastsItsTimeout(state, seen, change)))
-                .map(why ->
-                        Reaction.of(new FailoverAbandoned(change.operation(), change.epoch(), change.to(), why, now)))
+                .map(why -> abandon(change, why))
                 .orElseGet(Reaction::none);
     }
 
@@ -459,8 +458,8 @@ final class ChangeProgress {
         return abandon(change, change.to() + " is on a timeline of its own: it was promoted outside Matriarch");
     }
 
-    private Reaction abandon(LeadershipChange.Switchover change, String why) {
-        return Reaction.of(new SwitchoverAbandoned(change.operation(), change.epoch(), why, now));
+    private Reaction abandon(LeadershipChange change, String why) {
+        return Reaction.of(Endings.abandoned(change, why, now).orElseThrow());
     }
 
     /** The timeline that the new leader writes; empty as long as it does not lead. */

@@ -118,7 +118,7 @@ public final class HandoverProgress {
             case Outcome.Lost lost -> without(lost);
             case Outcome.Undone(var why) ->
                 List.of(
-                        new HandoverEnded(handover.operation(), handover.kind(), Optional.of(why), now),
+                        new HandoverEnded(handover.operation(), handover.kind(), Optional.of(why + "; Matriarch still manages the cluster"), now),
                         new ClusterResumed(now));
         };
     }
@@ -221,7 +221,8 @@ public final class HandoverProgress {
     private List<ClusterEvent> end() {
         var failure = handover.problem()
                 .filter(_ ->
-                        handover.step() == HandoverStep.UNDO && handover.kind().adopts());
+                        handover.step() == HandoverStep.UNDO && handover.kind().adopts())
+                .map(why -> why + "; no server was stopped, and Matriarch does not manage the cluster");
         var isManaged = handover.kind().adopts() && handover.step() != HandoverStep.UNDO;
         var ended = new HandoverEnded(handover.operation(), handover.kind(), failure, now);
         return !ClusterCondition.suspendsFailover(state)

@@ -111,7 +111,7 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
                 .filter(_ -> abort().isEmpty() && context.seen().recordedEpoch().isBefore(change.epoch()))
                 .map(event -> withoutPrimary(event)
                         .orElseGet(() -> Ending.atOnce(
-                                "this attempt; there may be no writes until a primary is chosen again", event)));
+                                "this attempt; there may be no writes until a primary is chosen again" + Endings.left(change), event)));
     }
 
     /** If a standby answers and cannot detach, one attempt follows the other at once, and the exit of the pending failover is never offered. */

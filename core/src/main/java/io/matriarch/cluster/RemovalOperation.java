@@ -1,5 +1,8 @@
 package io.matriarch.cluster;
 
+import io.matriarch.protocol.agent.AgentReport;
+import java.util.stream.Collectors;
+
 import io.matriarch.cluster.internal.Admission;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
@@ -56,10 +59,17 @@ record RemovalOperation(DecisionContext context, Removal removal) implements Ope
     public Progress progress() {
         var unreachable = context.members(id -> !context.seen().node(id).isAttached());
         var waitsFor = "every agent to stop PostgreSQL" + (removal.deleteData() ? " and delete its data" : "");
+        var failures = context.state().instances().keySet().stream()
+                .flatMap(member -> context.seen().node(member).report()
+                        .flatMap(report -> report.outcomeOf(id()))
+                        .flatMap(AgentReport.Outcome::failure)
+                        .map(why -> "; the deletion failed on %s: %s".formatted(member, why))
+                        .stream())
+                .collect(Collectors.joining());
         return new Progress(
                 removal.deleteData() ? "deleting" : "stopping",
                 removal.startedAt(),
-                waitsFor + (unreachable.isEmpty() ? "" : "; unreachable: " + MemberNames.names(unreachable)),
+                waitsFor + (unreachable.isEmpty() ? "" : "; unreachable: " + MemberNames.names(unreachable)) + failures,
                 removal.startedAt().plus(EXPECTED),
                 Progress.OVERDUE);
     }

@@ -1,5 +1,7 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.common.Endings;
+
 import io.matriarch.cluster.internal.Admission;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
@@ -140,9 +142,7 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
                 && (state.suspicion().isPresent()
                         || commitsWait()
                         || context.hasLasted(task.startedAt(), CATCH_UP_TIMEOUT))) {
-            return Optional.of(
-                    failed(
-                            "etcd does not show that other standbys have its commits; it rejoins, by a clone if its data are already deleted"));
+            return Optional.of(withdrawn("etcd does not show that other standbys have its commits"));
         }
         return RestoreProgress.overtaken(state, task)
                 .filter(_ -> task.kind() == TaskKind.RESTORE)
@@ -150,7 +150,7 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
                         ? Optional.of("its agent has been unreachable for %s s, so the outcome is unknown"
                                 .formatted(AGENT_TIMEOUT.toSeconds()))
                         : Optional.empty())
-                .map(this::failed);
+                .map(this::withdrawn);
     }
 
     private boolean commitsWait() {
@@ -186,16 +186,12 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
     @Override
     public Optional<Ending> abort() {
         var loses = switch (task.kind()) {
-            case RESTART, REINIT ->
-                "nothing; a %s that has begun on the host is finished"
-                        .formatted(task.kind().word());
+            case RESTART, REINIT, REMOVE, REMOVE_WITH_DATA -> Ending.NOTHING;
             case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE ->
                 "the work of this " + task.kind().word();
-            case TAKE_OVER -> "the work of its backup; a repository that is taken over already stays so";
-            case REMOVE, REMOVE_WITH_DATA ->
-                "nothing; %s rejoins, by a clone if its data are already deleted".formatted(instance);
+            case TAKE_OVER -> "the work of its backup";
         };
-        return Optional.of(Ending.atOnce(loses, failed(Ending.BY_OPERATOR)));
+        return Optional.of(Ending.atOnce(loses + left(), withdrawn(Ending.BY_OPERATOR)));
     }
 
     /** Completes an overdue removal. The agent is retired, so the server must not be able to accept writes. */
@@ -218,8 +214,18 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
 
     @Override
     public List<ClusterEvent> supersededBy(ClusterCommand command) {
-        return List.of(failed("superseded by a "
-                + (command instanceof ClusterCommand.RemoveInstance ? TaskKind.REMOVE.word() : command.word())));
+        var why = "superseded by a "
+                + (command instanceof ClusterCommand.RemoveInstance ? TaskKind.REMOVE.word() : command.word());
+        // A removal stops the server that a restart or a reinit would bring back.
+        return List.of(stage() == Admission.Stage.RESTART_OR_REINIT ? failed(why) : withdrawn(why));
+    }
+
+    private String left() {
+        return Endings.left(instance, task.kind(), false);
+    }
+
+    private ClusterEvent withdrawn(String why) {
+        return failed(why + left());
     }
 
     private ClusterEvent failed(String why) {

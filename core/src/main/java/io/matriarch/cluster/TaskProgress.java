@@ -1,5 +1,7 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.common.Endings;
+
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.RestoreProgress;
 import io.matriarch.cluster.internal.common.LostHosts;
@@ -11,7 +13,6 @@ import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
-import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.TaskKind;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ final class TaskProgress {
         return node.report()
                 .flatMap(report -> report.outcomeOf(task.operation()))
                 .<List<ClusterEvent>>map(outcome -> List.of(outcome.failure()
-                        .<ClusterEvent>map(why -> new InstanceTaskFailed(task.operation(), instance.id(), why, now))
+                        .map(why -> Endings.failed(instance.id(), task, why, now))
                         .orElseGet(() -> new InstanceTaskCompleted(task.operation(), instance.id(), now))))
                 .orElse(List.of());
     }
@@ -84,11 +85,7 @@ final class TaskProgress {
         return node.report()
                 .flatMap(report -> report.outcomeOf(task.operation()))
                 .<List<ClusterEvent>>map(outcome -> outcome.failure().isPresent()
-                        ? List.of(new InstanceTaskFailed(
-                                task.operation(),
-                                instance.id(),
-                                outcome.failure().get(),
-                                now))
+                        ? List.of(Endings.failed(instance.id(), task, outcome.failure().get(), now))
                         : List.of(
                                 new InstanceTaskCompleted(task.operation(), instance.id(), now),
                                 new InstanceRemoved(instance.id(), true, now)))

@@ -663,6 +663,7 @@ class ClusterReactionsTest {
         scene.workEnded(1, operation(scene), Optional.of("no space left on device"))
                 .react();
         assertThat(scene.recorded()).hasAtLeastOneElementOfType(SwitchoverAbandoned.class);
+        assertThat(scene.recorded()).asString().doesNotContain("shutdown");
 
         scene = toldToSwitchOver().postgresCrashes(1, "0/3000500").react();
         assertThat(scene.recorded()).hasAtLeastOneElementOfType(SwitchoverAbandoned.class);

@@ -80,6 +80,18 @@ final class HostDecisionsTest {
     }
 
     @Test
+    void aFailedCommandSaysThatPostgresStaysStopped() {
+        var scene = Scene.aCluster();
+        var order = new HostOrder(DRAIN, Optional.empty(), Optional.empty(), false);
+        var work = new HostWork(order, HostWork.Phase.PATCHING, scene.now(), Optional.empty(), Optional.empty());
+        scene.happened(new HostWorkChanged(instance(2), work, scene.now()));
+
+        assertThat(scene.decide(ask(2, new HostRequest.Fail(DRAIN, work.phase(), "exit code 1"))))
+                .asString()
+                .contains("DRAINED", "exit code 1; PostgreSQL was left stopped until `matriarch host undrain");
+    }
+
+    @Test
     void aSwitchoverToAMemberThatDiffersNeedsConsent() {
         for (var software : List.of(NEWER, CHECKED, REORDERED, LACKING)) {
             var scene = withSecond(Scene.aCluster(), software);

@@ -104,6 +104,16 @@ class RestoreProgressTest {
     }
 
     @Test
+    void namesThePreviousDataDirectoryWhenItsPromotionIsAborted() {
+        var scene = withBackups().commanded(RESTORE);
+        scene.workEnded(1, operation(scene), Optional.empty()).react();
+
+        assertThat(scene.decide(new ClusterCommand.Abort(Optional.empty(), true)))
+                .asString()
+                .contains("FailoverAbandoned", "data.before-restore-*");
+    }
+
+    @Test
     void hasCostNothingWhenItFails() {
         var scene = withBackups().commanded(RESTORE);
         scene.workEnded(1, operation(scene), Optional.of("no such restore point"))
@@ -113,7 +123,7 @@ class RestoreProgressTest {
                 .last()
                 .isInstanceOfSatisfying(
                         InstanceTaskFailed.class,
-                        failed -> assertThat(failed.reason()).isEqualTo("no such restore point"));
+                        failed -> assertThat(failed.reason()).isEqualTo("no such restore point; the restore has not changed the cluster's data"));
         assertThat(scene.state().change()).isEmpty();
         assertThat(scene.state().epoch()).isEqualTo(new Epoch(1));
     }

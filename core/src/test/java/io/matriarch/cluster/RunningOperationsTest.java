@@ -82,6 +82,7 @@ final class RunningOperationsTest {
                 cluster.operations().getFirst().id(), cluster.state().epoch(), ToAgent.Work.REINIT);
 
         assertThat(cluster.runFor(Duration.ofSeconds(4)).operations()).isEmpty();
+        assertThat(cluster.journal()).asString().contains("a reinit that has begun on the host goes on");
         assertThat(Directives.cancellation(cluster.state(), NodeView.unseen(Instant.EPOCH), sent))
                 .contains(new ToAgent.Cancel(sent.operation()));
     }
@@ -108,7 +109,7 @@ final class RunningOperationsTest {
                 .isEmpty();
         assertThat(new ChangeProgress(state, seen, shown).react(change).events())
                 .singleElement()
-                .isInstanceOf(SwitchoverAbandoned.class);
+                .isInstanceOfSatisfying(SwitchoverAbandoned.class, end -> assertThat(end.reason()).contains("the shutdown of pg-test-1"));
     }
 
     @Test

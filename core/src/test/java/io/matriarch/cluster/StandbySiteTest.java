@@ -48,6 +48,15 @@ final class StandbySiteTest {
     }
 
     @Test
+    void anAbortedPromotionSaysWhichSiteIsWritable() {
+        scene.withSite(1, site(false)).commanded(promote(SiteRequest.Force.WITHOUT_PRIMARY));
+
+        assertThat(scene.decide(new ClusterCommand.Abort(Optional.of("site-switch"), true)))
+                .asString()
+                .contains("this site stays the writable one");
+    }
+
+    @Test
     void theOtherSiteIsNotUnreachableBeforeItWasAskedOrWhileItStreams() {
         assertThat(scene.decide(promote(SiteRequest.Force.WITHOUT_PRIMARY)))
                 .asString()

@@ -1,5 +1,7 @@
 package io.matriarch.protocol.cluster;
 
+import java.util.stream.Collectors;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.event.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutStarted;
@@ -59,9 +61,16 @@ public record Rollout(
         return restart.map(plan -> plan.scope().words()).orElse("parameter rollout");
     }
 
-    /** The event that ends it early. */
+    /** The event that ends it early. Its reason also says what is left. */
     public RolloutAbandoned abandoned(String reason, Instant at) {
-        return new RolloutAbandoned(operation, reason, restart.map(RestartPlan::scope), at);
+        var restarted = turns.entrySet().stream()
+                .filter(turn -> turn.getValue().failure().isEmpty() || turn.getValue().times() > 1)
+                .map(turn -> turn.getKey().value())
+                .collect(Collectors.joining(", "));
+        var left = (turns.isEmpty() ? "; it has restarted no member" : "")
+                + (restarted.isEmpty() ? "" : "; restarted or being restarted: " + restarted)
+                + (restart.isEmpty() ? "; the new parameters stay declared until `apply` changes them" : "");
+        return new RolloutAbandoned(operation, reason + left, restart.map(RestartPlan::scope), at);
     }
 
     /** When something was begun last. */

@@ -1,5 +1,7 @@
 package io.matriarch.cluster.internal.backup;
 
+import io.matriarch.cluster.internal.common.Endings;
+
 import io.matriarch.cluster.internal.catalog.CatalogDecisions;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
@@ -10,7 +12,6 @@ import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.Restoration;
@@ -38,7 +39,7 @@ public final class RestoreProgress {
                 .or(() -> overtaken(state, task))
                 .or(() -> unfenced(state, seen, instance.id(), now));
         if (failure.isPresent()) {
-            return List.of(new InstanceTaskFailed(task.operation(), instance.id(), failure.get(), now));
+            return List.of(Endings.failed(instance.id(), task, failure.get(), now));
         }
         // The agent stops PostgreSQL and replaces the data directory before it asks for the leader key.
         return state.change().isPresent() || seen.key() instanceof LeaderKey.Unknown

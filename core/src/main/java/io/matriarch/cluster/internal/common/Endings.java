@@ -1,5 +1,10 @@
 package io.matriarch.cluster.internal.common;
 
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.cluster.InstanceTask;
+import io.matriarch.protocol.event.InstanceTaskFailed;
+import io.matriarch.protocol.event.TaskKind;
+
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.protocol.cluster.LeadershipChange;
@@ -19,15 +24,56 @@ public final class Endings {
         return new Decision.Accepted(ending.continuesAs(), ending.events());
     }
 
+    /** For an operation that ends after it has told the primary to stop. */
+    public static String afterShutdown(InstanceId primary) {
+        return "the shutdown of %s was already ordered, so writes may have stopped".formatted(primary);
+    }
+
+    /** What stays of a change of leader that ends now, to be appended to a reason; mostly empty. */
+    public static String left(LeadershipChange change) {
+        return switch (change) {
+            case LeadershipChange.Failover c when c.restored().isPresent() ->
+                "; %s may already have switched to the restored data, and then keeps the previous directory as data.before-restore-*"
+                        .formatted(c.to());
+            case LeadershipChange.Switchover c when !c.isBeingPrepared() -> "; " + afterShutdown(c.from());
+            default -> "";
+        };
+    }
+
+    /**
+     * What stays of a task that does not complete, to be appended to a reason; empty for a backup.
+     *
+     * @param hasEnded whether its agent has reported the failure
+     */
+    public static String left(InstanceId instance, TaskKind kind, boolean hasEnded) {
+        return switch (kind) {
+            case RESTART, REINIT ->
+                hasEnded
+                        ? "; PostgreSQL may be stopped on " + instance
+                        : "; a %s that has begun on the host goes on".formatted(kind.word());
+            case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR -> "";
+            case RESTORE -> "; the restore has not changed the cluster's data";
+            case TAKE_OVER -> "; a repository that is taken over already stays so";
+            case REMOVE -> "; %s stays a member".formatted(instance);
+            case REMOVE_WITH_DATA ->
+                "; %s stays a member, and is cloned if its data are already deleted".formatted(instance);
+        };
+    }
+
+    /** The event for a task whose agent has reported its end. */
+    public static ClusterEvent failed(InstanceId instance, InstanceTask task, String why, Instant now) {
+        return new InstanceTaskFailed(task.operation(), instance, why + left(instance, task.kind(), true), now);
+    }
+
     /** The event that ends a change of leader early; a bootstrap has none. */
     public static Optional<ClusterEvent> abandoned(LeadershipChange change, String why, Instant now) {
         return switch (change) {
             case LeadershipChange.Failover c ->
-                Optional.of(new FailoverAbandoned(c.operation(), c.epoch(), c.to(), why, now));
+                Optional.of(new FailoverAbandoned(c.operation(), c.epoch(), c.to(), why + left(c), now));
             case LeadershipChange.Revocation c ->
                 Optional.of(new RevocationAbandoned(c.operation(), c.epoch(), why, now));
             case LeadershipChange.Switchover c ->
-                Optional.of(new SwitchoverAbandoned(c.operation(), c.epoch(), why, now));
+                Optional.of(new SwitchoverAbandoned(c.operation(), c.epoch(), why + left(c), now));
             case LeadershipChange.Bootstrap _ -> Optional.empty();
         };
     }

@@ -30,6 +30,8 @@ public record HandoverOperation(DecisionContext context, Handover handover) impl
 
     private static final Duration EXPECTED = Duration.ofMinutes(5);
 
+    private static final String SLOTS_LEFT = "; any replication slots of the former members are left for you to drop";
+
     /** No Patroni runs on a host that answers, so it is safe to fail over. */
     private static final Set<HandoverStep> RESUMABLE = Set.of(
             HandoverStep.MOVE_STANDBY, HandoverStep.MANAGE_PRIMARY, HandoverStep.DROP_SLOTS, HandoverStep.SUSPEND);
@@ -90,8 +92,7 @@ public record HandoverOperation(DecisionContext context, Handover handover) impl
         var step = handover.step();
         if (stage() == Admission.Stage.ADOPTION_CLEANUP) {
             return Optional.of(Ending.atOnce(
-                    "nothing; the cluster stays managed, and the former members' replication slots are left for you to drop",
-                    ended(Ending.BY_OPERATOR)));
+                    "nothing; the cluster stays managed" + SLOTS_LEFT, ended(Ending.BY_OPERATOR + SLOTS_LEFT)));
         }
         if (step == HandoverStep.SUSPEND) {
             return resume();
@@ -160,9 +161,10 @@ public record HandoverOperation(DecisionContext context, Handover handover) impl
     }
 
     private Optional<Ending> resume() {
+        var left = "; Matriarch manages the cluster as it is" + (handover.kind().adopts() ? SLOTS_LEFT : "");
         return Optional.of(Ending.atOnce(
-                        "nothing; Matriarch manages the cluster as it is",
-                        ended("an operator resumed the cluster"),
+                        Ending.NOTHING + left,
+                        ended("an operator resumed the cluster" + left),
                         new ClusterResumed(context.now())))
                 .filter(_ -> RESUMABLE.contains(handover.step()));
     }
@@ -170,9 +172,12 @@ public record HandoverOperation(DecisionContext context, Handover handover) impl
     private Optional<Ending> forget() {
         var hasAgents =
                 !context.members(id -> Handover.supervises(context.state(), id)).isEmpty();
+        var hasPatroni = handover.kind() == HandoverKind.FROM_PATRONI || handover.kind() == HandoverKind.TO_PATRONI;
+        var left = (hasPatroni ? " while Patroni is paused or stopped" : "")
+                + "; the hosts are left as they are, and PostgreSQL is not stopped";
         return Optional.of(Ending.atOnce(
-                        "automatic failover until you start or resume Patroni; the hosts are left as they are",
-                        ended("an operator removed the cluster; its hosts are left as they are"),
+                        "automatic failover" + left,
+                        ended("an operator removed the cluster; there is no automatic failover" + left),
                         new ClusterRemoved(id(), false, context.now())))
                 .filter(_ -> !hasAgents && handover.problem().isPresent());
     }

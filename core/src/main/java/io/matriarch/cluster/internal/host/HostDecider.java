@@ -55,11 +55,7 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
             case HostRequest.Wait(var operation, var phase, var why) ->
                 at(operation, phase, work -> accepted(work.heldUpBy(why)));
             case HostRequest.Fail(var operation, var phase, var why) ->
-                at(
-                        operation,
-                        phase,
-                        work -> accepted(work.failed(why)
-                                .in(phase.keepsStopped() ? Phase.DRAINED : Phase.ENDED, context.now())));
+                at(operation, phase, work -> accepted(failed(work, why)));
             case HostRequest.Undrain() -> undrain();
             case HostRequest.Promote() ->
                 ClusterDecider.decide(
@@ -76,6 +72,19 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
                         work -> work.order().operation().equals(operation) && work.phase() == phase && !work.rests())
                 .map(step)
                 .orElseGet(() -> nothingToDo("the host of %s has left that phase"));
+    }
+
+    /** An earlier failure, such as an abort that awaited the command, stays the reason. */
+    private HostWork failed(HostWork work, String why) {
+        if (!work.phase().keepsStopped()) {
+            return work.failed(why).in(Phase.ENDED, context.now());
+        }
+        var failure = "%s; %s until `matriarch host undrain %s`"
+                .formatted(
+                        work.failure().orElse(why),
+                        context.state().isLedBy(instance) ? "the host was left drained" : "PostgreSQL was left stopped",
+                        need().member().spec().address());
+        return new HostWork(work.order(), Phase.DRAINED, context.now(), Optional.empty(), Optional.of(failure));
     }
 
     private Decision advance(HostWork work) {

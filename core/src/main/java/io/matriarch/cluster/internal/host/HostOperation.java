@@ -117,9 +117,12 @@ public record HostOperation(List<HostProgress> hosts) implements Operation {
     }
 
     private Ending ending(boolean force, String loses) {
+        var successor = work().order().successor()
+                .filter(id -> hosts.getFirst().context().state().instance(id).isPresent())
+                .map("; %s stays a member"::formatted);
         return new Ending(
                 Optional.empty(),
                 hosts.stream().flatMap(host -> host.aborted(force).stream()).toList(),
-                loses);
+                loses + "; no switchover is reversed" + successor.orElse(""));
     }
 }

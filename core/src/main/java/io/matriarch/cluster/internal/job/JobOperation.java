@@ -152,12 +152,13 @@ public record JobOperation(DecisionContext context, IntegrityState.RunningJob ru
     @Override
     public Optional<Ending> abort() {
         var isOpen = running.open().isPresent();
+        var left = running.job().work() instanceof SideJob.Check ? "" : "; its agent deletes the restored copy";
         return Optional.of(new Ending(
                 Optional.empty(),
-                abortedEverywhere(isOpen ? "an operator dropped it" : Ending.BY_OPERATOR),
+                abortedEverywhere((isOpen ? "an operator dropped it" : Ending.BY_OPERATOR) + left),
                 isOpen
                         ? "the branch and what was written to it; nothing of the cluster"
-                        : "the work of this " + kind()));
+                        : "the work of this " + kind() + left));
     }
 
     @Override

@@ -72,7 +72,8 @@ public record RolloutOperation(DecisionContext context, Rollout rollout) impleme
     @Override
     public Optional<Ending> abort() {
         return Optional.of(Ending.atOnce(
-                "nothing; the current step is finished, and the other members are not restarted",
+                "nothing; the current step is finished, and the other members are not restarted"
+                        + (rollout.restart().isEmpty() ? "; the new parameters stay declared" : ""),
                 rollout.abandoned(Ending.BY_OPERATOR, context.now())));
     }
 }

@@ -87,7 +87,8 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
             case PROMOTING -> "the first commit on the new primary";
         };
         var atDeadline = switch (running.phase()) {
-            case CHECKPOINT, STOPPING -> "it is aborted, and this site stays writable";
+            case CHECKPOINT -> "it is aborted, and this site stays writable";
+            case STOPPING -> "it is aborted, and this site starts a primary again";
             case DEMOTED -> running.coordinated() ? "the token is withdrawn" : Progress.OVERDUE;
             case WITHDRAWING, FOLLOWING, REJOINING, CATCHING_UP, PROMOTING -> Progress.OVERDUE;
         };
@@ -105,20 +106,24 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
     @Override
     public Optional<Ending> abort() {
         var steps = new SiteSteps(view());
+        var peer = view().peer();
+        var standby = "; this site stays the standby of " + peer;
         return switch (running.phase()) {
             case CHECKPOINT, STOPPING ->
-                Optional.of(Ending.atOnce(Ending.NOTHING, steps.aborted(running, Ending.BY_OPERATOR)));
+                Optional.of(Ending.atOnce("no commit" + steps.left(running), steps.cancelled(running, Ending.BY_OPERATOR)));
             case REJOINING ->
                 Optional.of(Ending.atOnce(
-                        "nothing; the members go on connecting", steps.aborted(running, Ending.BY_OPERATOR)));
+                        "nothing" + standby + ", and its members go on connecting", steps.aborted(running, Ending.BY_OPERATOR + standby)));
             case DEMOTED ->
-                Optional.of(Ending.through(id(), List.of(steps.withdraw(running, Ending.BY_OPERATOR)), Ending.NOTHING))
+                Optional.of(Ending.through(id(), List.of(steps.withdraw(running, Ending.BY_OPERATOR)),
+                        "nothing; this site becomes writable once %s refuses the token, or its standby if that is promoted first".formatted(peer)))
                         .filter(_ -> running.coordinated());
             case CATCHING_UP ->
                 running.token()
                         .filter(_ -> view().record().role() == SiteRole.STANDBY)
                         .map(token ->
-                                new Ending(Optional.empty(), steps.refuse(token, Ending.BY_OPERATOR), Ending.NOTHING));
+                                new Ending(Optional.empty(), steps.refuse(token, Ending.BY_OPERATOR + standby),
+                                "nothing" + standby + ", which can resume writes once it sees the refusal"));
             case WITHDRAWING, FOLLOWING, PROMOTING -> Optional.empty();
         };
     }
@@ -131,11 +136,11 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
                 Optional.of(Ending.through(
                         id(),
                         steps.resumeByForce(running),
-                        "all that %s has committed, if it was promoted".formatted(view().peer())));
+                        "all that %s has committed, if it was promoted; this site becomes writable again".formatted(view().peer())));
             case PROMOTING ->
                 Optional.of(Ending.atOnce(
-                        "the commits that the next primary lacks; this site stays the writable one",
-                        steps.aborted(running, Ending.BY_OPERATOR)));
+                        "the commits that the next primary lacks" + SiteSteps.STAYS_WRITABLE,
+                        steps.aborted(running, Ending.BY_OPERATOR + SiteSteps.STAYS_WRITABLE)));
             case CHECKPOINT, STOPPING, FOLLOWING, REJOINING, CATCHING_UP -> Optional.empty();
         };
     }

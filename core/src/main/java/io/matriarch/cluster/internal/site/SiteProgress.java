@@ -141,7 +141,7 @@ public final class SiteProgress {
 
     private Optional<ClusterEvent> afterCheckpoint(SiteSwitch running, boolean isLate) {
         if (isLate || state.suspicion().isPresent() || !state.epoch().equals(running.epoch())) {
-            return Optional.of(steps.aborted(
+            return Optional.of(steps.cancelled(
                     running, isLate ? "the checkpoint or the drain timed out" : "the primary has failed or changed"));
         }
         return view.report(view.leader())
@@ -151,7 +151,7 @@ public final class SiteProgress {
                         .map("the checkpoint failed: %s"::formatted)
                         .or(() -> Optional.of("%s no longer streams".formatted(view.peer()))
                                 .filter(_ -> view.link().isEmpty() || isCutOff()))
-                        .map(why -> steps.aborted(running, why))
+                        .map(why -> steps.cancelled(running, why))
                         .orElseGet(() -> steps.advance(
                                 running, Phase.STOPPING, "holding clients and stopping " + view.leader())))
                 // The checkpoint's own WAL is replayed before clients wait.
@@ -167,7 +167,7 @@ public final class SiteProgress {
         return next instanceof SiteSwitchEnded
                 ? List.of(next)
                 : new Drain(context, running.operation(), view.leader())
-                        .then(List.of(next), why -> List.of(steps.aborted(running, why)));
+                        .then(List.of(next), why -> List.of(steps.cancelled(running, why)));
     }
 
     private List<ClusterEvent> afterStop(SiteSwitch running, boolean isLate) {
@@ -179,17 +179,17 @@ public final class SiteProgress {
                         && server.position().isPresent()
                         && server.system().isPresent());
         if (!state.epoch().equals(running.epoch())) {
-            return List.of(steps.aborted(running, "the cluster has moved on to another epoch"));
+            return List.of(steps.cancelled(running, "the cluster has moved on to another epoch"));
         }
         if (stopped.isPresent() && isCutOff()) {
-            return List.of(steps.aborted(running, "no server of %s answers".formatted(view.peer())));
+            return List.of(steps.cancelled(running, "no server of %s answers".formatted(view.peer())));
         }
         if (stopped.isPresent()) {
             var end = stopped.get().position().orElseThrow();
             var timeline = state.leader().orElseThrow().timeline();
             return isComplete(stopped.get(), timeline, end)
                     ? steps.demote(running, timeline, end)
-                    : List.of(steps.aborted(
+                    : List.of(steps.cancelled(
                             running,
                             "the data directory of %s lacks WAL that it had written".formatted(view.leader())));
         }
@@ -198,7 +198,7 @@ public final class SiteProgress {
                 ? context.isUnreachableFor(view.leader(), context.timings().silence())
                 : context.isLost(view.leader());
         return isLost || (isLate && node.isAttached())
-                ? List.of(steps.aborted(running, "%s has not reported the end of its WAL".formatted(view.leader())))
+                ? List.of(steps.cancelled(running, "%s has not reported the end of its WAL".formatted(view.leader())))
                 : List.of();
     }
 

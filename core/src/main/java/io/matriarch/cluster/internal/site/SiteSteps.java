@@ -1,5 +1,7 @@
 package io.matriarch.cluster.internal.site;
 
+import io.matriarch.cluster.internal.common.Endings;
+
 import io.matriarch.cluster.RunningOperations;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.protocol.cluster.InstanceState;
@@ -31,6 +33,8 @@ import java.util.stream.Stream;
 /** The events of each step. The caller has checked that the step is allowed. */
 record SiteSteps(SiteView view) {
 
+    static final String STAYS_WRITABLE = "; this site stays the writable one";
+
     /** For the failovers that a lost site may have had unseen. A skipped number does no harm; one that is used twice costs a clone. */
     private static final int UNSEEN_TIMELINES = 10;
 
@@ -55,6 +59,16 @@ record SiteSteps(SiteView view) {
 
     ClusterEvent aborted(SiteSwitch running, String why) {
         return new SiteSwitchEnded(running.operation(), false, "the site switch was aborted: " + why, view.now());
+    }
+
+    /** Ends a switch that has issued no token. */
+    ClusterEvent cancelled(SiteSwitch running, String why) {
+        return aborted(running, why + left(running));
+    }
+
+    /** What stays of such a switch, to be appended to a reason. */
+    String left(SiteSwitch running) {
+        return STAYS_WRITABLE + (running.phase() == Phase.STOPPING ? ", but " + Endings.afterShutdown(view.leader()) : "");
     }
 
     ClusterEvent role(SiteRecord record, String reason) {

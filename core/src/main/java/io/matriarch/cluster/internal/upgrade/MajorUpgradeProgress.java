@@ -1,5 +1,7 @@
 package io.matriarch.cluster.internal.upgrade;
 
+import io.matriarch.cluster.internal.common.Endings;
+
 import io.matriarch.cluster.Reaction;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.ClusterCondition;
@@ -78,7 +80,8 @@ public final class MajorUpgradeProgress {
             return Optional.of(new MajorUpgradeProgress(state, seen, now, ids).refuse(why));
         }
         if (phase == UpgradePhase.STOPPING) {
-            return Optional.of(new OfflineUpgrade(state, seen, now, ids).giveUp(why));
+            var primary = state.majorUpgrade().orElseThrow().plan().primary();
+            return Optional.of(new OfflineUpgrade(state, seen, now, ids).giveUp(why + "; " + Endings.afterShutdown(primary)));
         }
         return phase == UpgradePhase.UPGRADING || phase == UpgradePhase.LINKING
                 ? Optional.of(new OfflineUpgrade(state, seen, now, ids).abort(why))

@@ -1,5 +1,7 @@
 package io.matriarch.cluster.internal.upgrade;
 
+import java.util.ArrayList;
+
 import io.matriarch.cluster.internal.Admission;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
@@ -176,18 +178,41 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
             return endingCleanup("nothing").filter(_ -> !upgrade.awaitsFirstClone());
         }
         if (stage() == Admission.Stage.AFTER_UPGRADE && context.primaryServes()) {
-            var why = "an operator aborted the phase %s and those after it; the cluster stays on PostgreSQL %s"
-                    .formatted(Progress.word(upgrade.phase()), upgrade.plan().to());
+            var why = "an operator aborted the phase %s and those after it; the cluster stays on PostgreSQL %s%s"
+                    .formatted(Progress.word(upgrade.phase()), upgrade.plan().to(), left());
             return Optional.of(Ending.atOnce(
-                    "no commit; the cluster stays on the new version, and the remaining steps are left to you"
-                            + (upgrade.phase() == UpgradePhase.CONFIRMING
-                                    ? "; the fallback is upgraded all the same"
-                                    : ""),
+                    "no commit; the cluster stays on the new version" + left(),
                     move(UpgradePhase.UNCONFIRMED).onlyOrdersOfHeld().at(context.now(), why),
                     new MajorUpgradeEnded(id(), false, why, context.now())));
         }
+        var loses = upgrade.phase().isOffline()
+                ? "no commit; the primary was told to shut down, and writes wait until the old version runs again"
+                : Ending.NOTHING;
         return MajorUpgradeProgress.cancel(context.state(), context.seen(), context.now(), context.ids())
-                .map(events -> Ending.through(id(), events, Ending.NOTHING));
+                .map(events -> Ending.through(id(), events, loses));
+    }
+
+    /** What stays of an abort after the new version has started, to be appended to a reason. */
+    private String left() {
+        var phase = upgrade.phase();
+        if (phase == UpgradePhase.CONFIRMING) {
+            return "; the fallback is upgraded all the same";
+        }
+        var steps = new ArrayList<String>();
+        if (phase == UpgradePhase.ANALYZING) {
+            steps.add("ANALYZE");
+        }
+        if (phase != UpgradePhase.BACKUP) {
+            steps.add("ALTER EXTENSION ... UPDATE");
+        }
+        if (context.state().settings().around().backups().isPresent()) {
+            steps.add("a full backup" + (phase == UpgradePhase.BACKUP ? ", unless the running one completes" : ""));
+        }
+        return (steps.isEmpty() ? "" : "; left to you: " + String.join(", ", steps))
+                + upgrade.plan().fallback()
+                        .filter(id -> upgrade.holds(id) && LostHosts.isUntouched(upgrade, id) && !upgrade.orders().containsKey(id))
+                        .map("; the fallback %s stays stopped until you confirm or roll back"::formatted)
+                        .orElse("");
     }
 
     @Override

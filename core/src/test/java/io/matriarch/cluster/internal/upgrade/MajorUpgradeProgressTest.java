@@ -155,6 +155,16 @@ final class MajorUpgradeProgressTest {
     }
 
     @Test
+    void anAbortOnTheNewVersionNamesTheSkippedStepsAndTheFallback() {
+        var agents = started(true);
+        agents.runUntil(() -> agents.phase().equals(Optional.of(UpgradePhase.ANALYZING)))
+                .scene
+                .commanded(new ClusterCommand.Abort(Optional.empty(), false));
+
+        assertThat(agents.end().summary()).contains("ANALYZE, ALTER EXTENSION", "the fallback pg-test-3 stays stopped");
+    }
+
+    @Test
     void aForcedAbortRollsBackOnlyAnUpgradeThatItNames() {
         var agents = started(true).run();
         var scene = agents.scene;
