@@ -5,6 +5,7 @@ import type { Answer, Cluster, Preview } from "../api/types";
 import { Loaded, Notice } from "../parts/common";
 import { DecisionView } from "../parts/DecisionView";
 import type { Action } from "./actions";
+import { PlanView, usePlan } from "./plan";
 import { Progress } from "./Progress";
 
 interface Props {
@@ -37,22 +38,6 @@ export function ActionDialog({ action, cluster, stale, onClose }: Props) {
   );
 }
 
-/** What the previewed command would destroy. A server of an earlier release does not say. */
-function Destroys({ items }: { items: Preview["destroys"] }) {
-  if (!items) return null;
-  if (items.length === 0) return <p>Destroys: nothing</p>;
-  return (
-    <>
-      <p>Destroys:</p>
-      <ul className="facts">
-        {items.map(({ what }) => (
-          <li key={what}>{what}</li>
-        ))}
-      </ul>
-    </>
-  );
-}
-
 function Confirmation({
   action,
   cluster,
@@ -71,23 +56,31 @@ function Confirmation({
 
   const choice = (options.find(([value]) => value === picked) ?? options[0])?.[0];
   const fields = action.choice && choice ? { [action.choice.field]: choice } : {};
-  const preview = useResource<Preview>(action.dryRun && clusterPath(cluster.name, action.dryRun, fields), {
+  const preview = useResource<Preview>(action.decision && clusterPath(cluster.name, action.decision, fields), {
     version: reviewed,
   });
   const changed = cluster.sequence !== reviewed.sequence;
-  const previewed = !action.dryRun || (preview.data?.accepted && !preview.error);
-  const confirmed = !action.destructive || typed === (action.instance ?? cluster.name);
+  const route = action.route.replace("{id}", encodeURIComponent(action.instance ?? ""));
+  // Names the previewed candidate, since the most advanced replica can change without an event.
+  const target = preview.data?.decision.target;
+  const body = action.choice && target ? { [action.choice.field]: target } : (action.body ?? fields);
+  const previewed = !action.decision || (preview.data?.accepted && !preview.error);
+  const { plan, refusal } = usePlan(
+    previewed ? clusterPath(cluster.name, route, { dryRun: "true" }) : undefined,
+    body,
+    reviewed,
+  );
+  const harms = plan?.harms.map(({ id }) => id) ?? [];
+  const destructive = action.destructive || harms.length > 0;
+  const confirmed = !destructive || typed === (action.instance ?? cluster.name);
 
   const submit = async (event: React.FormEvent) => {
     event.preventDefault();
     setSending(true);
     setProblem(undefined);
-    const route = action.route.replace("{id}", encodeURIComponent(action.instance ?? ""));
-    // Names the previewed candidate, since the most advanced replica can change without an event.
-    const target = preview.data?.decision.target;
-    const body = action.choice && target ? { [action.choice.field]: target } : (action.body ?? fields);
+    const conditions = { "If-Match": `"${reviewed.sequence}"`, "Agreed-Harms": harms.join(",") || "none" };
     try {
-      onAccepted(await post(clusterPath(cluster.name, route, { reason: reason.trim() }), body, reviewed.sequence));
+      onAccepted(await post(clusterPath(cluster.name, route, { reason: reason.trim() }), body, conditions));
     } catch (failure) {
       const { status, message } = asApiError(failure);
       const refused = status !== undefined && status < 500;
@@ -112,20 +105,15 @@ function Confirmation({
       )}
       <section className="preview stack tight" aria-label="Preview">
         <h3>Preview</h3>
-        {action.dryRun && <Loaded from={preview}>{({ decision }) => <DecisionView decision={decision} />}</Loaded>}
-        {preview.data?.accepted !== false && action.effects(reviewed).map((effect) => <p key={effect}>{effect}</p>)}
-        {preview.data?.accepted && <Destroys items={preview.data.destroys} />}
-        {[...(action.warnings?.(cluster) ?? []), ...(preview.data?.warnings ?? [])].map((warning) => (
-          <Notice key={warning} tone="warning">
-            {warning}
-          </Notice>
-        ))}
+        {action.decision && <Loaded from={preview}>{({ decision }) => <DecisionView decision={decision} />}</Loaded>}
+        {plan && <PlanView plan={plan} />}
+        {refusal && <Notice tone="critical">{refusal}</Notice>}
       </section>
       <label>
         Reason (optional, recorded in the journal)
         <input value={reason} maxLength={500} onChange={(event) => setReason(event.target.value)} />
       </label>
-      {action.destructive && (
+      {destructive && (
         <label>
           Type {action.instance ?? cluster.name} to confirm
           <input value={typed} autoComplete="off" onChange={(event) => setTyped(event.target.value)} />
@@ -137,14 +125,16 @@ function Confirmation({
         <button type="button" onClick={onClose}>
           {sending ? "Close" : "Cancel"}
         </button>
-        {(changed || preview.data?.accepted === false) && !sending && !action.body && (
-          <button type="button" onClick={() => setReviewed(cluster)}>
-            Refresh preview
-          </button>
-        )}
+        {(changed || refusal || problem || preview.data?.accepted === false) &&
+          !sending &&
+          !(changed && action.body) && (
+            <button type="button" onClick={() => setReviewed({ ...cluster })}>
+              Refresh preview
+            </button>
+          )}
         <button
-          className={action.destructive ? "danger" : "primary"}
-          disabled={stale || changed || sending || !previewed || !confirmed}
+          className={destructive ? "danger" : "primary"}
+          disabled={stale || changed || sending || !plan || !confirmed}
         >
           {sending ? "Sending…" : `Confirm ${action.label.toLowerCase()}`}
         </button>

@@ -1,5 +1,4 @@
-import type { Cluster, HistoryLine, OperationExit, RunningOperation } from "../api/types";
-import { toneOf } from "../fleet/health";
+import type { Cluster, HistoryLine, OperationExit } from "../api/types";
 
 /** A command that the console offers. */
 export interface Action {
@@ -11,28 +10,18 @@ export interface Action {
   body?: object;
   /** A field of the request that the user chooses; the first option is the default, and "" leaves the field out. */
   choice?: { field: string; label: string; options: (cluster: Cluster) => [value: string, label: string][] };
-  /** The route of the server's dry run, if it has one. */
-  dryRun?: string;
-  /** What it would do to the cluster as it is. */
-  effects: (cluster: Cluster) => string[];
-  warnings?: (cluster: Cluster) => string[];
-  /** The user must type the name of the instance, or else of the cluster. */
+  /** The route that shows how the server chooses its candidate, if it does. */
+  decision?: string;
+  /** The user must type the name of the instance, or else of the cluster. A plan with a harm requires that too. */
   destructive?: boolean;
 }
 
 const replicas = (cluster: Cluster) => cluster.rows.filter((row) => row.instance !== cluster.leader);
 
-function ifLastReplica(cluster: Cluster, instance: string): string[] {
-  const others = replicas(cluster).filter((row) => row.instance !== instance && toneOf(row) === "ok");
-  return others.length > 0
-    ? []
-    : ["No other replica is healthy. Until this one is back no failover is possible; with pg_rpo 0 commits can wait."];
-}
-
 export const SWITCHOVER: Action = {
   label: "Switchover",
   route: "/switchover",
-  dryRun: "/preview/switchover",
+  decision: "/preview/switchover",
   choice: {
     field: "candidate",
     label: "Replica to promote",
@@ -41,22 +30,16 @@ export const SWITCHOVER: Action = {
       ...replicas(cluster).map(({ instance }): [string, string] => [instance, instance]),
     ],
   },
-  effects: ({ leader }) => [
-    `${leader ?? "The primary"} is shut down and rejoins as a replica. Its open transactions are aborted.`,
-  ],
 };
 
 export const PAUSE: Action = {
   label: "Pause",
   route: "/pause",
-  effects: () => ["Automatic failover is suspended until you resume it. PostgreSQL and replication keep running."],
 };
 
 export const RESUME: Action = {
   label: "Resume",
   route: "/resume",
-  effects: () => ["Automatic failover is enabled again."],
-  warnings: (cluster) => (cluster.suspectedSince ? ["The primary is suspected: a failover may start at once."] : []),
 };
 
 export const BACKUP: Action = {
@@ -71,18 +54,12 @@ export const BACKUP: Action = {
       ["full", "Full"],
     ],
   },
-  effects: ({ leader }) => [`pgBackRest backs up ${leader ?? "the primary"}. The cluster stays online.`],
 };
 
 export const restart = (instance: string): Action => ({
   label: "Restart",
   route: "/instances/{id}/restart",
   instance,
-  effects: () => [`PostgreSQL on ${instance} is restarted and keeps its role. Its connections are closed.`],
-  warnings: (cluster) =>
-    instance === cluster.leader
-      ? [`${instance} is the primary: the cluster accepts no writes until it is back.`]
-      : ifLastReplica(cluster, instance),
 });
 
 export const reinit = (instance: string): Action => ({
@@ -90,18 +67,13 @@ export const reinit = (instance: string): Action => ({
   route: "/instances/{id}/reinit",
   instance,
   destructive: true,
-  effects: () => [
-    `The data directory of ${instance} is replaced with a new base backup. It serves no reads until it has caught up.`,
-  ],
-  warnings: (cluster) => ifLastReplica(cluster, instance),
 });
 
-export const abort = (operation: RunningOperation, exit: OperationExit): Action => ({
+export const abort = (exit: OperationExit): Action => ({
   label: exit.abort?.force ? "Force" : "Abort",
   route: "/abort",
   body: exit.abort,
   destructive: exit.abort?.force,
-  effects: () => [`This ends ${operation.description}, and loses ${exit.loses}.`],
 });
 
 export type Outcome = "running" | "completed" | "failed" | "unknown";

@@ -53,9 +53,9 @@ export async function get<T>(path: string): Promise<T> {
   return (await send(path, { signal: AbortSignal.timeout(READ_TIMEOUT_MS) })).json();
 }
 
-/** Runs a command, but only if `sequence` is still the cluster's latest event. Never retried. */
-export async function post<T>(path: string, body: object, sequence: number): Promise<T> {
-  const headers = { "Content-Type": "application/json", "If-Match": `"${sequence}"` };
+/** Sends a command or its dry run, with `conditions` as headers. Never retried. */
+export async function post<T>(path: string, body: object, conditions: Record<string, string>): Promise<T> {
+  const headers = { "Content-Type": "application/json", ...conditions };
   return (await send(path, { method: "POST", headers, body: JSON.stringify(body) })).json();
 }
 

@@ -29,6 +29,8 @@ export interface Answer {
   warning?: string;
   /** Only in a dry run: what the command would delete, overwrite or give up; empty if nothing. */
   destroys?: Destruction[];
+  /** What the command does, for each cluster or host. */
+  plans?: Plan[];
 }
 
 /** A cluster of the inventory, and the answer to its command. */
@@ -56,6 +58,8 @@ export interface ApplyAnswer {
   continueAfter?: string;
   /** What the command deletes, overwrites or gives up; empty if nothing. */
   destroys?: Destruction[];
+  /** What the command does, for each cluster or host. */
+  plans?: Plan[];
 }
 
 /** A remark on the inventory that is not an error. */
@@ -214,6 +218,15 @@ export interface Cluster {
 /** Cluster name: 1 to 63 characters of a-z, A-Z, 0-9 and -, not starting or ending with -. */
 export type ClusterName = string;
 
+/** Something that an agent reports about its host. */
+export interface Condition {
+  /** A stable word; later releases may add others. */
+  code: string;
+  /** What the message is about, by name. */
+  values: Record<string, string>;
+  message: string;
+}
+
 /** The result of applying the declared roles, databases, privileges and access rules. */
 export interface Contents {
   /** The primary, until it has applied the current declaration. */
@@ -367,6 +380,16 @@ export interface Handover {
   answer?: Answer;
   /** What the command deletes, overwrites or gives up; empty if nothing. */
   destroys?: Destruction[];
+  /** What the command does, for each cluster or host. */
+  plans?: Plan[];
+}
+
+/** One consequence. */
+export interface Harm {
+  /** To be sent in the header `Agreed-Harms`. */
+  id: string;
+  kind: "stops-cluster" | "stops-commits" | "reboots-host" | "takes-stanza" | "destroys-data";
+  message: string;
 }
 
 /** An event as the sentence that `matriarch events` prints. */
@@ -440,6 +463,8 @@ export interface Hosts {
   operation?: string;
   hosts: Host[];
   warnings: string[];
+  /** What the command does, for each cluster or host. */
+  plans?: Plan[];
 }
 
 /** A period in which the primary failed, was suspected, or was changed or restarted on purpose. */
@@ -575,6 +600,23 @@ export interface Phase {
   outage: boolean;
 }
 
+/** What a command does to one cluster. */
+export interface Plan {
+  cluster: ClusterName;
+  command: string;
+  /** In their order. */
+  steps: string[];
+  /** What applications notice. */
+  clients: string[];
+  /** What it deletes, overwrites or puts out of reach. */
+  destroys: Destruction[];
+  /** What guards the data afterwards. */
+  protection: string[];
+  warnings: string[];
+  /** The consequences to which an operator should agree first. */
+  harms: Harm[];
+}
+
 /** What `switchover` or `failover` would do now. */
 export interface Preview {
   cluster: ClusterName;
@@ -586,6 +628,8 @@ export interface Preview {
   warnings: string[];
   /** What the command deletes, overwrites or gives up; empty if nothing. */
   destroys?: Destruction[];
+  /** What the command does, for each cluster or host. */
+  plans?: Plan[];
 }
 
 /** RFC 9457 problem details. */
@@ -603,6 +647,8 @@ export interface Problem {
   code: string;
   /** All validation errors in the input. */
   errors?: Violation[];
+  /** With `not-ready`, a cause that can be waited out: `slots-not-ready` or `other-site-writable`. */
+  condition?: string;
 }
 
 /** The last drill that passed. */
@@ -1610,6 +1656,8 @@ export interface RestorePlan {
   warnings: string[];
   /** What the command deletes, overwrites or gives up; empty if nothing. */
   destroys?: Destruction[];
+  /** What the command does, for each cluster or host. */
+  plans?: Plan[];
 }
 
 /** A point-in-time recovery. */
@@ -1684,6 +1732,8 @@ export interface Row {
   version?: string;
   /** Version that it would run after a restart. */
   installed_version?: string;
+  /** What its agent reports, if that is reachable. */
+  conditions?: Condition[];
 }
 
 /** An operation in progress, and the commands that end it. */
@@ -1877,6 +1927,8 @@ export interface StanzaTakeoverPlan {
   repositories: string[];
   /** The backups that the cluster's retention deletes afterwards. */
   destroys: Destruction[];
+  /** What the command does, for each cluster or host. */
+  plans?: Plan[];
 }
 
 /** The state of a cluster after one of its events. */

@@ -36,7 +36,7 @@ export function Operations({ cluster, button }: { cluster: Cluster; button: (act
             <td>
               {operation.exits.map((exit) => (
                 <div key={exit.command}>
-                  {exit.abort ? button(abort(operation, exit)) : <code>{exit.command}</code>}
+                  {exit.abort ? button(abort(exit)) : <code>{exit.command}</code>}
                   <div className="muted">loses {exit.loses}</div>
                 </div>
               ))}

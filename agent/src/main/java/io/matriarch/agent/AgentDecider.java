@@ -90,7 +90,7 @@ public final class AgentDecider {
             case Input.Answered answered -> LeaseKeeping.answered(turn, answered);
             case Input.Saved saved -> Reporting.saved(turn, saved);
             case Input.DeadlineAcknowledged(var until) -> turn.acknowledged(until);
-            case Input.Surrounded(var troubles) -> Reporting.sidecarsChecked(turn, troubles);
+            case Input.Surrounded surrounded -> Reporting.sidecarsChecked(turn, surrounded.conditions());
             case Input.Supplied() -> ServerTasks.requestReconfigure(turn);
             case Input.Heard(var byEtcd) -> Reporting.publishEnded(turn, byEtcd);
             case Input.ArchiveSeen(var id, var report) ->

@@ -11,6 +11,7 @@ import io.matriarch.lease.internal.EtcdFollower;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -131,7 +132,7 @@ final class AgentEtcd implements EtcdFollower.Owner, AutoCloseable {
 
     @Override
     public void report(Optional<String> obstacle) {
-        troubles.tell("etcd settings", obstacle);
+        troubles.tell(Condition.Code.ETCD, "etcd settings", obstacle);
     }
 
     @Override

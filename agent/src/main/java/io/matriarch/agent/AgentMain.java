@@ -24,7 +24,7 @@ import io.matriarch.agent.sidecar.SidecarKeeper;
 import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Carriers;
 import io.matriarch.runtime.Pause;
@@ -139,7 +139,7 @@ public final class AgentMain {
                 AgentFiles.directory(base, config.instance()), config.settings().rto(), InstantSource.system());
         crashes.checkStart();
         try (var _ = QueuedLog.open();
-                var failures = new Failures(troubles::tell);
+                var failures = new Failures(troubles.of(Condition.Code.INTERNAL_ERROR));
                 var dcs = new AgentEtcd(config, troubles, ticker);
                 var files = open(config, usual, replaced, dcs.lease(), waiting);
                 var _ = Takeover.ifPlanned(config, usual, files, dcs.lease(), account, waiting)) {
@@ -147,8 +147,9 @@ public final class AgentMain {
             var location = DataLocation.choose(
                     usual, config.settings().value(NamedSetting.DATA).map(Path::of), account);
             troubles.tell(
+                    Condition.Code.ADVICE,
                     "pg_data",
-                    location.problem().map(problem -> AgentReport.ADVICE + config.instance() + ": " + problem));
+                    location.problem().map(problem -> config.instance() + ": " + problem));
             dcs.start(files);
             var status = run(config, location.home(), files, dcs, troubles, failures, gone);
             if (status == BROKEN) {
@@ -173,7 +174,8 @@ public final class AgentMain {
         var account = account();
         var waiting = new Waiting(ticker, Pause.real());
         var agent = AgentFiles.directory(Path.of(config.baseDirectory()), config.instance());
-        try (var extensions = ExtensionInstaller.start(home.directory(), why -> troubles.tell("extensions", why));
+        try (var extensions = ExtensionInstaller.start(
+                        home.directory(), why -> troubles.tell(Condition.Code.EXTENSIONS, "extensions", why));
                 var server = new LocalPostgres(
                         home,
                         ServerSettings.of(config),
@@ -199,7 +201,7 @@ public final class AgentMain {
             server.certify();
             server.handsOff(config.keepsHandsOff());
             server.guardDisks();
-            server.watchDependencies(troubles::tell);
+            server.watchDependencies(troubles.of(Condition.Code.DEPENDENCY_BROKEN));
             var backups = new Backrest(home, account, ticker);
             var process = new AgentProcess(
                     config,

@@ -26,6 +26,7 @@ import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
@@ -285,13 +286,16 @@ final class AgentProcess {
                 ticker,
                 clock,
                 Pause.real(),
-                why -> around.troubles().tell("certificate", why));
+                why -> around.troubles().tell(Condition.Code.CERTIFICATE, "certificate", why));
     }
 
     private void troubled(Optional<String> why) {
         var port = config.settings().restPort();
         around.troubles()
-                .tell("REST port", why.map(reason -> "cannot bind the REST port %d: %s".formatted(port, reason)));
+                .tell(
+                        Condition.Code.REST_PORT,
+                        "REST port",
+                        why.map(reason -> "cannot bind the REST port %d: %s".formatted(port, reason)));
     }
 
     /** Behind everything that is really to be done. */

@@ -10,6 +10,8 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.IntegrityReport;
+import io.matriarch.protocol.internal.condition.Condition;
+import io.matriarch.protocol.internal.condition.OlderSentences;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.Restoration;
 import java.time.Duration;
@@ -35,7 +37,8 @@ import java.util.Optional;
  * @param archive backups and the archive of WAL
  * @param watch observing, saving and reporting
  * @param obstacle why the goal is not reached
- * @param troubles what is wrong with the programs around the server
+ * @param troubles the sentences of {@code conditions}
+ * @param conditions what is wrong with the programs around the server
  * @param deadlineNanos until when the server may accept writes, as last told by {@link Action.MoveDeadline}
  * @param guardedNanos until when the deadman lets it live: what it has acknowledged, and at first what it was told
  * @param quiet the time that was still to come after the last step in which only a look is due
@@ -61,6 +64,7 @@ public record AgentState(
         Watch watch,
         Optional<String> obstacle,
         List<String> troubles,
+        List<Condition> conditions,
         Optional<Long> deadlineNanos,
         Optional<Long> guardedNanos,
         Quiet quiet,
@@ -76,6 +80,59 @@ public record AgentState(
         channels = List.copyOf(channels);
         errands = List.copyOf(errands);
         troubles = List.copyOf(troubles);
+        conditions = List.copyOf(conditions);
+    }
+
+    /** With conditions that have no codes. */
+    public AgentState(
+            AgentConfig config,
+            Pledge pledge,
+            Pledge saved,
+            List<Long> channels,
+            Holding holding,
+            Acknowledging acknowledging,
+            Canary canary,
+            ReplicationLag lag,
+            PrimaryProbe probe,
+            Accord accord,
+            ServerView server,
+            Duty duty,
+            Repair repair,
+            List<Errand> errands,
+            Archive archive,
+            Watch watch,
+            Optional<String> obstacle,
+            List<String> troubles,
+            Optional<Long> deadlineNanos,
+            Optional<Long> guardedNanos,
+            Quiet quiet,
+            long lastId,
+            long seed) {
+        this(
+                config,
+                pledge,
+                saved,
+                channels,
+                holding,
+                acknowledging,
+                canary,
+                lag,
+                probe,
+                accord,
+                server,
+                duty,
+                repair,
+                errands,
+                archive,
+                watch,
+                obstacle,
+                troubles,
+                troubles.stream().map(OlderSentences::condition).toList(),
+                deadlineNanos,
+                guardedNanos,
+                quiet,
+                lastId,
+                seed);
     }
 
     /** The constructor of the first release: the replication lag is unknown, and no primary is being probed. */
@@ -182,6 +239,7 @@ public record AgentState(
                 watch.looking(id, nowNanos),
                 obstacle,
                 troubles,
+                conditions,
                 deadlineNanos,
                 guardedNanos,
                 new Quiet(quiet.untilNanos(), quiet.untilNanos()),

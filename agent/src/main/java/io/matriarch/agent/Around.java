@@ -17,6 +17,7 @@ import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.site.SitePair;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -34,7 +35,8 @@ record Around(
 
     /** From now on {@code ear} hears what is wrong around PostgreSQL, each time that it changes, and of software that has come. */
     void begin(Consumer<Input> ear) {
-        troubles.begin(wrong -> ear.accept(new Input.Surrounded(wrong)));
+        troubles.listen(all -> ear.accept(
+                new Input.Surrounded(all.stream().map(Condition::trouble).toList(), all)));
         extensions.begin(() -> ear.accept(new Input.Supplied()));
         etcd.start();
     }

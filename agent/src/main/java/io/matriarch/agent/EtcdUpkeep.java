@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.lease.HourlyCompaction;
 import io.matriarch.lease.LeaderLease;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Pause;
@@ -60,13 +61,14 @@ final class EtcdUpkeep implements AutoCloseable {
     }
 
     void check() {
-        leading.ifPresentOrElse(this::check, () -> troubles.tell("etcd storage", Optional.empty()));
+        leading.ifPresentOrElse(
+                this::check, () -> troubles.tell(Condition.Code.ETCD, "etcd storage", Optional.empty()));
     }
 
     private void check(ClusterSettings settings) {
         long quota = settings.value(NamedSetting.ETCD_QUOTA).orElseThrow();
         etcd.space(TIMEOUT).ifPresent(space -> {
-            troubles.tell("etcd storage", space.warning(quota));
+            troubles.tell(Condition.Code.ETCD, "etcd storage", space.warning(quota));
             compaction
                     .due(space.revision(), ticker.nanos())
                     .filter(_ -> compacts(settings) && space.wantsCompaction(quota))

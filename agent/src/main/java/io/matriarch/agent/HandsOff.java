@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.internal.condition.Condition;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -45,11 +46,13 @@ final class HandsOff {
         ServerNews.changedByHand(turn);
     }
 
-    /** The troubles of a report; with the confirmation once no work is under way that changes the server. */
-    static List<String> told(Turn turn, boolean atWork) {
+    /** The conditions of a report; with the confirmation once no work is under way that changes the server. */
+    static List<Condition> told(Turn turn, boolean atWork) {
         return turn.config.keepsHandsOff() && !atWork
-                ? Stream.concat(Stream.of(AgentReport.HANDS_OFF), turn.troubles.stream())
+                ? Stream.concat(
+                                Stream.of(Condition.of(Condition.Code.HANDS_OFF, AgentReport.HANDS_OFF)),
+                                turn.conditions.stream())
                         .toList()
-                : turn.troubles;
+                : turn.conditions;
     }
 }

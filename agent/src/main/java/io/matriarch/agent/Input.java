@@ -8,6 +8,8 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.IntegrityReport;
+import io.matriarch.protocol.internal.condition.Condition;
+import io.matriarch.protocol.internal.condition.OlderSentences;
 import io.matriarch.protocol.internal.site.PeerServer;
 import java.util.List;
 import java.util.Optional;
@@ -75,9 +77,15 @@ public sealed interface Input {
     record DeadlineAcknowledged(long untilNanos) implements Input {}
 
     /** This is wrong with the programs around PostgreSQL now, for people. */
-    record Surrounded(List<String> troubles) implements Input {
+    record Surrounded(List<String> troubles, List<Condition> conditions) implements Input {
         public Surrounded {
             troubles = List.copyOf(troubles);
+            conditions = List.copyOf(conditions);
+        }
+
+        /** Without codes. */
+        public Surrounded(List<String> troubles) {
+            this(troubles, troubles.stream().map(OlderSentences::condition).toList());
         }
     }
 

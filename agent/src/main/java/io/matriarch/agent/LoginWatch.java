@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.agent.login.internal.LoginProbe;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.report.FrozenPrimary;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
@@ -15,7 +16,8 @@ final class LoginWatch implements AutoCloseable {
     private final Thread thread;
 
     LoginWatch(Home home, Ticker ticker, Around around, Consumer<Input> inputs) {
-        probe = new LoginProbe(home, ticker, around.sidecars().access(), around.troubles()::tell);
+        probe = new LoginProbe(
+                home, ticker, around.sidecars().access(), around.troubles().of(Condition.Code.LOGIN_FAILING));
         thread = Thread.ofVirtual()
                 .name("login probe")
                 .start(() -> probe.run(

@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.ClosedPrimary;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.TcpProbe;
 import java.time.Duration;
@@ -55,9 +56,9 @@ final class PrimaryPortWatch implements AutoCloseable {
                         .filter(PrimaryPortWatch::isClosed)
                         .filter(this::isCurrent);
                 failures = closed.isPresent() ? Math.min(failures + 1, FAILURES_TO_REPORT) : 0;
-                troubles.tell(
+                troubles.report(
                         SUBJECT,
-                        failures < FAILURES_TO_REPORT ? Optional.empty() : closed.map(PrimaryPortWatch::sentence));
+                        failures < FAILURES_TO_REPORT ? Optional.empty() : closed.map(PrimaryPortWatch::condition));
             }
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
@@ -74,7 +75,7 @@ final class PrimaryPortWatch implements AutoCloseable {
                 .isPresent();
     }
 
-    private static String sentence(Target target) {
+    private static Condition condition(Target target) {
         var reached = target.config().members().stream()
                 .filter(member -> !member.instance().equals(target.primary())
                         && !member.instance().equals(target.config().instance()))
@@ -82,7 +83,7 @@ final class PrimaryPortWatch implements AutoCloseable {
                         handshake(member.address(), target.port()).equals(Optional.of(HostProbe.Result.ACCEPTED)))
                 .map(Member::instance)
                 .toList();
-        return new ClosedPrimary(target.primary(), reached).sentence();
+        return new ClosedPrimary(target.primary(), reached).condition();
     }
 
     private static Optional<HostProbe.Result> handshake(NodeAddress address, int port) {

@@ -14,6 +14,7 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.condition.Condition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -121,8 +122,8 @@ final class Reporting {
         turn.watch = turn.watch.heard(reachedEtcd ? Optional.empty() : Optional.of(turn.now));
     }
 
-    static void sidecarsChecked(Turn turn, List<String> troubles) {
-        turn.troubles = troubles;
+    static void sidecarsChecked(Turn turn, List<Condition> conditions) {
+        turn.conditions = conditions;
     }
 
     static void observe(Turn turn) {
@@ -241,6 +242,7 @@ final class Reporting {
                 .or(turn.duty::side)
                 .flatMap(Reporting::activity)
                 .or(() -> ofRepository(turn));
+        var conditions = HandsOff.told(turn, activity.isPresent());
         return new AgentReport(
                 turn.watch.sequence() + 1,
                 turn.config.instance(),
@@ -253,7 +255,7 @@ final class Reporting {
                 turn.obstacle(),
                 hasKeptPledge(turn, postgres) ? Optional.of(turn.saved.accepted()) : Optional.empty(),
                 ailment(turn),
-                HandsOff.told(turn, activity.isPresent()),
+                conditions.stream().map(Condition::trouble).toList(),
                 Failsafe.told(turn),
                 turn.archive.seen(),
                 turn.probe.last(),
@@ -269,7 +271,8 @@ final class Reporting {
                         .unlessEmpty(),
                 SiteLink.report(turn),
                 Optional.empty(),
-                Optional.of(true).filter(_ -> WriteDeadline.mayRunAsOnlyMember(turn)));
+                Optional.of(true).filter(_ -> WriteDeadline.mayRunAsOnlyMember(turn)),
+                Optional.of(conditions).filter(all -> !all.isEmpty()));
     }
 
     private static Optional<Activity> ofRepository(Turn turn) {

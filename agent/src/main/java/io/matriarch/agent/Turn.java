@@ -13,6 +13,7 @@ import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.internal.condition.Condition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +70,7 @@ final class Turn {
     /** Owned by {@link Reporting}. */
     Pledge saved;
     /** Owned by {@link Reporting}. */
-    List<String> troubles;
+    List<Condition> conditions;
     /** Whether the server has to be polled in this step, even if a poll is under way. Owned by {@link Reporting}. */
     boolean lookNow;
     /** Whether this step began with the result of a poll. Owned by {@link Reporting}. */
@@ -113,7 +114,7 @@ final class Turn {
         archive = state.archive();
         watch = state.watch();
         obstacle = state.obstacle();
-        troubles = state.troubles();
+        conditions = state.conditions();
         deadline = state.deadlineNanos();
         guarded = state.guardedNanos();
         wrote = state.server().mayWrite();
@@ -155,7 +156,8 @@ final class Turn {
                 archive,
                 watch,
                 obstacle,
-                troubles,
+                conditions.stream().map(Condition::trouble).toList(),
+                conditions,
                 moved,
                 watched,
                 new AgentState.Quiet(wakeAt, quietUntil),

@@ -32,7 +32,7 @@ class StateOwnershipTest {
             entry("archive", Archiving.class),
             entry("watch", Reporting.class),
             entry("saved", Reporting.class),
-            entry("troubles", Reporting.class),
+            entry("conditions", Reporting.class),
             entry("lookNow", Reporting.class),
             entry("seen", Reporting.class));
 

@@ -31,7 +31,9 @@ import io.matriarch.cli.internal.operation.ScheduleCommand;
 import io.matriarch.cli.internal.rollout.RestartCommand;
 import io.matriarch.cli.internal.rotation.RotateCommand;
 import io.matriarch.cli.internal.shell.CliFailure;
+import io.matriarch.cli.internal.shell.CommandsByTask;
 import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.cli.internal.shell.Terminal;
 import io.matriarch.cli.internal.site.SiteCommand;
 import io.matriarch.cli.internal.status.EventsCommand;
 import io.matriarch.cli.internal.status.ListCommand;
@@ -65,12 +67,20 @@ import picocli.CommandLine.TypeConversionException;
         description = "High availability for PostgreSQL, with a journal of every decision.",
         versionProvider = Main.Version.class,
         synopsisSubcommandLabel = "COMMAND",
+        commandListHeading = "",
         footer = {
             "",
             "Examples:",
             "  matriarch demo --once --fault postmaster",
             "  matriarch apply inventory.yml --dry-run",
             "  matriarch switchover pg-test",
+            "",
+            "Options that mean the same everywhere:",
+            "  --dry-run  show the plan, and change nothing",
+            "  --yes      do not ask before a harmful step; a script is never asked",
+            "  --force    overrule the guard that has refused the command",
+            "  --at       start later; --time names a moment in the past; --timeout limits the wait",
+            "  --output   text or json",
             "",
             "Environment:",
             "  MATRIARCH_URL      server URLs, comma-separated (default: http://127.0.0.1:7400)",
@@ -108,7 +118,8 @@ public final class Main implements Runnable {
                 new PrintWriter(System.err, true, StandardCharsets.UTF_8),
                 System.getenv(),
                 Ticker.system(),
-                Sleeper.system());
+                Sleeper.system(),
+                Terminal.system());
         System.exit(run(shell, args));
     }
 
@@ -135,6 +146,8 @@ public final class Main implements Runnable {
             commands.addSubcommand(command);
         }
         ServiceLoader.load(Subcommand.class).forEach(commands::addSubcommand);
+        commands.getHelpSectionMap()
+                .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandsByTask());
         return commands;
     }
 

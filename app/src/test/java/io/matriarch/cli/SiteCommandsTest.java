@@ -14,7 +14,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.Decision;
-import io.matriarch.cluster.internal.site.SiteDecider;
 import io.matriarch.http.TestApi;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
@@ -204,7 +203,8 @@ final class SiteCommandsTest {
         assertFails("site promote pg-west --force", "etcd is unreachable");
         assertThat(nanos).hasValue(0);
 
-        refuse("pg-east " + SiteDecider.STILL_WRITABLE);
+        clusters.react((name, _) -> FakeClusters.refused(
+                new Refusal.NotReady(name, "pg-east writes", Optional.of(Refusal.NotReady.OTHER_SITE_WRITABLE))));
         atEachRest.add(() -> accept(role(SiteRole.WRITABLE, 15)));
         atEachRest.add(() -> clusters.append(WEST, ended(true, 16)));
 
@@ -248,7 +248,8 @@ final class SiteCommandsTest {
 
     private void accept(ClusterEvent... events) {
         clusters.react((name, command) -> {
-            if (events.length == 0 || ((ClusterCommand.Site) command).request() instanceof SiteRequest.Check) {
+            if (events.length == 0
+                    || ((ClusterCommand.Site) command.withoutOptions()).request() instanceof SiteRequest.Check) {
                 return clusters.accepted(name, null);
             }
             return command.dryRun()
@@ -263,7 +264,7 @@ final class SiteCommandsTest {
     private List<SiteRequest> carriedOut() {
         return clusters.commands().stream()
                 .filter(command -> !command.dryRun())
-                .map(command -> ((ClusterCommand.Site) command).request())
+                .map(command -> ((ClusterCommand.Site) command.withoutOptions()).request())
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.command.Promotion;
 import io.matriarch.cluster.internal.common.Relays;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.protocol.agent.Assignment;

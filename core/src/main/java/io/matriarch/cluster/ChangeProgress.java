@@ -1,9 +1,9 @@
 package io.matriarch.cluster;
 
-import io.matriarch.cluster.internal.common.Endings;
-
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.RestoreProgress;
+import io.matriarch.cluster.internal.command.Promotion;
+import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.cluster.internal.common.MembershipProgress;
 import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.failover.FailoverDecision;

@@ -12,6 +12,7 @@ import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.ClosedPrimary;
+import io.matriarch.protocol.internal.condition.Condition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,10 +36,7 @@ final class ClosedPrimarySwitchover {
         var witnesses = new TreeMap<InstanceId, ClosedPrimary>();
         for (var id : state.instances().keySet()) {
             var report = seen.node(id).word().filter(word -> streamsFrom(state, leader, word));
-            var closed = report.stream()
-                    .flatMap(word -> word.troubles().stream())
-                    .flatMap(text -> ClosedPrimary.in(text, leader.instance()).stream())
-                    .findFirst();
+            var closed = report.flatMap(word -> ClosedPrimary.in(Condition.in(word), leader.instance()));
             if (report.isPresent() && closed.isEmpty()) {
                 return List.of();
             }

@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.IntegrityProgress;
 import io.matriarch.cluster.internal.catalog.CatalogProgress;
+import io.matriarch.cluster.internal.command.Promotion;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.common.MembershipProgress;
 import io.matriarch.cluster.internal.host.HostProgress;

@@ -1,6 +1,7 @@
 package io.matriarch.cluster;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.OperationId;
@@ -32,10 +33,21 @@ public sealed interface CommandAnswer {
             List<Recorded> events,
             long sequence,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> warning,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Destruction>> destroys)
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Destruction>> destroys,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Plan> plan)
             implements CommandAnswer {
         public Accepted {
             events = List.copyOf(events);
+        }
+
+        /** Without a plan. */
+        public Accepted(
+                Optional<OperationId> operation,
+                List<Recorded> events,
+                long sequence,
+                Optional<String> warning,
+                Optional<List<Destruction>> destroys) {
+            this(operation, events, sequence, warning, destroys, Optional.empty());
         }
 
         /** Of a command that is no dry run. */
@@ -63,7 +75,7 @@ public sealed interface CommandAnswer {
 
         /** The same with a warning. */
         public Accepted warning(String text) {
-            return new Accepted(operation, events, sequence, Optional.of(text), destroys);
+            return new Accepted(operation, events, sequence, Optional.of(text), destroys, plan);
         }
 
         /** The same with {@code more} at the end of the list of what it would destroy. */
@@ -75,7 +87,19 @@ public sealed interface CommandAnswer {
                     events,
                     sequence,
                     warning,
-                    Optional.of(all.stream().distinct().toList()));
+                    Optional.of(all.stream().distinct().toList()),
+                    plan);
+        }
+
+        /** The same with that plan, whose warnings and, in a dry run, destructions also fill the fields of their own. */
+        public Accepted planned(Plan made, boolean dryRun) {
+            return new Accepted(
+                    operation,
+                    events,
+                    sequence,
+                    made.warnings().stream().reduce("%s; %s"::formatted),
+                    Optional.of(made.destroys()).filter(_ -> dryRun),
+                    Optional.of(made));
         }
     }
 

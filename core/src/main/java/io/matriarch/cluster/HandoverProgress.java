@@ -24,6 +24,7 @@ import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.time.Instant;
@@ -118,7 +119,11 @@ public final class HandoverProgress {
             case Outcome.Lost lost -> without(lost);
             case Outcome.Undone(var why) ->
                 List.of(
-                        new HandoverEnded(handover.operation(), handover.kind(), Optional.of(why + "; Matriarch still manages the cluster"), now),
+                        new HandoverEnded(
+                                handover.operation(),
+                                handover.kind(),
+                                Optional.of(why + "; Matriarch still manages the cluster"),
+                                now),
                         new ClusterResumed(now));
         };
     }
@@ -141,7 +146,8 @@ public final class HandoverProgress {
         // Only the operator can take this release further.
         return finished(new Outcome.Failed("the primary is unreachable or stopped: " + lost.why())).stream()
                 .map(event -> event instanceof HandoverProgressed e
-                        ? new HandoverProgressed(e.operation(), e.step(), e.instance(), e.problem(), e.at(), Optional.of(true))
+                        ? new HandoverProgressed(
+                                e.operation(), e.step(), e.instance(), e.problem(), e.at(), Optional.of(true))
                         : event)
                 .toList();
     }
@@ -321,7 +327,7 @@ public final class HandoverProgress {
 
     private static boolean hasHandsOff(NodeView node) {
         return node.word()
-                .filter(report -> report.troubles().contains(AgentReport.HANDS_OFF))
+                .filter(report -> Condition.in(report).stream().anyMatch(one -> one.is(Condition.Code.HANDS_OFF)))
                 .isPresent();
     }
 

@@ -23,6 +23,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.catalog.CatalogReport;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.host.Standing;
@@ -130,10 +131,7 @@ final class InstanceRows {
                                 .filter(words -> !words.isEmpty())
                                 .collect(Collectors.joining("; ")))
                         .filter(words -> !words.isEmpty()),
-                node.report().map(AgentReport::troubles).orElse(List.of()).stream()
-                        .filter(trouble -> trouble.startsWith(AgentReport.ADVICE))
-                        .map(trouble -> trouble.substring(AgentReport.ADVICE.length()))
-                        .toList(),
+                messages(node, true),
                 Versions.running(node),
                 Versions.installed(node));
     }
@@ -302,8 +300,7 @@ final class InstanceRows {
 
     /** What is wrong around a server that is well itself, or with its parameters. */
     private static Optional<String> troubles(NodeView node) {
-        var troubles = new ArrayList<>(node.report().map(AgentReport::troubles).orElse(List.of()));
-        troubles.removeIf(trouble -> trouble.startsWith(AgentReport.ADVICE));
+        var troubles = new ArrayList<>(messages(node, false));
         node.report()
                 .flatMap(AgentReport::archive)
                 .flatMap(ArchiveReport::trouble)
@@ -343,5 +340,12 @@ final class InstanceRows {
                 .map(bytes -> " of %d MiB".formatted(bytes >> 20))
                 .orElse("");
         return activity.what() + done + total;
+    }
+
+    private static List<String> messages(NodeView node, boolean advice) {
+        return node.report().map(Condition::in).orElse(List.of()).stream()
+                .filter(condition -> condition.is(Condition.Code.ADVICE) == advice)
+                .map(Condition::message)
+                .toList();
     }
 }

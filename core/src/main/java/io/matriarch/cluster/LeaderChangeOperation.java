@@ -5,6 +5,7 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
+import io.matriarch.cluster.internal.command.Promotion;
 import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.protocol.access.ApiRole;
@@ -111,7 +112,9 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
                 .filter(_ -> abort().isEmpty() && context.seen().recordedEpoch().isBefore(change.epoch()))
                 .map(event -> withoutPrimary(event)
                         .orElseGet(() -> Ending.atOnce(
-                                "this attempt; there may be no writes until a primary is chosen again" + Endings.left(change), event)));
+                                "this attempt; there may be no writes until a primary is chosen again"
+                                        + Endings.left(change),
+                                event)));
     }
 
     /** If a standby answers and cannot detach, one attempt follows the other at once, and the exit of the pending failover is never offered. */

@@ -11,6 +11,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.internal.drain.ClientsReport;
 import java.time.Instant;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * @param refusal why the actor would take no command that changes the primary, whatever the policy says
  * @param conditions what reachable agents report as wrong around PostgreSQL, each beginning with the instance
  * @param disks of the instances whose agents report them
+ * @param reported all conditions of the reachable agents that have any, with their codes
  */
 public record LiveInputs(
         Instant at,
@@ -38,10 +40,30 @@ public record LiveInputs(
         Optional<SortedMap<InstanceId, DiskReport>> disks,
         Optional<SiteStatus> site,
         Optional<SortedMap<InstanceId, ClientsReport>> clients,
-        Optional<SortedMap<InstanceId, HostAge>> ages) {
+        Optional<SortedMap<InstanceId, HostAge>> ages,
+        Optional<SortedMap<InstanceId, List<Condition>>> reported) {
 
     public LiveInputs {
         replication = List.copyOf(replication);
+    }
+
+    /** Without typed conditions. */
+    public LiveInputs(
+            Instant at,
+            Observed observed,
+            List<PostgresReport.StandbyLink> replication,
+            Optional<Refusal> refusal,
+            Optional<List<String>> conditions,
+            Optional<SortedMap<InstanceId, DiskReport>> disks,
+            Optional<SiteStatus> site,
+            Optional<SortedMap<InstanceId, ClientsReport>> clients,
+            Optional<SortedMap<InstanceId, HostAge>> ages) {
+        this(at, observed, replication, refusal, conditions, disks, site, clients, ages, Optional.empty());
+    }
+
+    /** What the agent of that instance reports, if it is reachable. */
+    public List<Condition> conditionsOf(InstanceId id) {
+        return reported.map(all -> all.get(id)).orElse(List.of());
     }
 
     /** Without the reports on clients. */
@@ -72,6 +94,12 @@ public record LiveInputs(
                         node.word().flatMap(AgentReport::clients).ifPresent(report -> clients.put(id, report)));
         var ages = new TreeMap<InstanceId, HostAge>();
         seen.nodes().forEach((id, node) -> HostAge.of(node).ifPresent(age -> ages.put(id, age)));
+        var reported = new TreeMap<InstanceId, List<Condition>>();
+        seen.nodes()
+                .forEach((id, node) -> node.word()
+                        .map(Condition::in)
+                        .filter(all -> !all.isEmpty())
+                        .ifPresent(all -> reported.put(id, all)));
         return new LiveInputs(
                 now,
                 RecordedObservations.of(state, seen, true),
@@ -82,17 +110,18 @@ public record LiveInputs(
                 refusal,
                 Optional.of(state.instances().keySet().stream()
                         .flatMap(id -> seen.node(id).word().stream())
-                        .flatMap(LiveInputs::conditionsOf)
+                        .flatMap(LiveInputs::faults)
                         .toList()),
                 Optional.of(disks),
                 SiteStatus.of(DecisionContext.preview(state, seen, now)),
                 Optional.of(clients),
-                Optional.of(ages));
+                Optional.of(ages),
+                Optional.of(reported));
     }
 
-    private static Stream<String> conditionsOf(AgentReport report) {
-        return report.troubles().stream()
-                .filter(text -> !text.startsWith(AgentReport.ADVICE) && !text.equals(AgentReport.HANDS_OFF))
-                .map(text -> report.instance() + ": " + text);
+    private static Stream<String> faults(AgentReport report) {
+        return Condition.in(report).stream()
+                .filter(Condition::isFault)
+                .map(one -> report.instance() + ": " + one.message());
     }
 }

@@ -1,8 +1,5 @@
 package io.matriarch.cluster;
 
-import io.matriarch.protocol.agent.AgentReport;
-import java.util.stream.Collectors;
-
 import io.matriarch.cluster.internal.Admission;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
@@ -10,6 +7,7 @@ import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.MemberNames;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.Removal;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterRemovalStarted;
@@ -18,6 +16,7 @@ import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The removal of a whole cluster. It cannot be undone, only cut short. */
 record RemovalOperation(DecisionContext context, Removal removal) implements Operation {
@@ -60,7 +59,10 @@ record RemovalOperation(DecisionContext context, Removal removal) implements Ope
         var unreachable = context.members(id -> !context.seen().node(id).isAttached());
         var waitsFor = "every agent to stop PostgreSQL" + (removal.deleteData() ? " and delete its data" : "");
         var failures = context.state().instances().keySet().stream()
-                .flatMap(member -> context.seen().node(member).report()
+                .flatMap(member -> context
+                        .seen()
+                        .node(member)
+                        .report()
                         .flatMap(report -> report.outcomeOf(id()))
                         .flatMap(AgentReport.Outcome::failure)
                         .map(why -> "; the deletion failed on %s: %s".formatted(member, why))

@@ -70,7 +70,12 @@ public final class RunningOperations {
 
     /** The operations that {@code abort} may mean. It is accepted only for exactly one. */
     public static List<Operation> meantBy(ClusterCommand.Abort abort, ClusterView view, Instant now) {
-        return meantBy(abort, in(DecisionContext.of(view, now)));
+        return meantBy(abort, DecisionContext.of(view, now));
+    }
+
+    /** The same within a decision. */
+    public static List<Operation> meantBy(ClusterCommand.Abort abort, DecisionContext context) {
+        return meantBy(abort, in(context));
     }
 
     /**

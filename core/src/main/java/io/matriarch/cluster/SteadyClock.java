@@ -57,9 +57,9 @@ public final class SteadyClock implements InstantSource {
         last = last.plus(by);
     }
 
-    /** The last time that it has told. Reading this does not move the clock. */
-    Instant last() {
-        return last;
+    /** The time without a correction towards the wall clock. Reading it does not move the clock. */
+    Instant peek() {
+        return last.plusNanos(ticker.nanos() - lastNanos);
     }
 
     /** From now on it is later than {@code moment}, by whosever clock that was. */

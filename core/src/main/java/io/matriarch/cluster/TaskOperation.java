@@ -1,13 +1,12 @@
 package io.matriarch.cluster;
 
-import io.matriarch.cluster.internal.common.Endings;
-
 import io.matriarch.cluster.internal.Admission;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.backup.RestoreProgress;
+import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.access.ApiRole;
@@ -100,7 +99,11 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
 
     private String waitsFor() {
         var isRestored = task.kind() == TaskKind.RESTORE
-                && context.seen().node(instance).report().flatMap(report -> report.outcomeOf(id())).isPresent();
+                && context.seen()
+                        .node(instance)
+                        .report()
+                        .flatMap(report -> report.outcomeOf(id()))
+                        .isPresent();
         return isRestored && context.seen().key() instanceof LeaderKey.Unknown(var why)
                 ? "etcd, because %s needs the leader key to start on the restored data: %s".formatted(instance, why)
                 : "%s to finish the %s".formatted(instance, task.kind().word());

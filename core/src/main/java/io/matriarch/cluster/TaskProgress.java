@@ -1,9 +1,8 @@
 package io.matriarch.cluster;
 
-import io.matriarch.cluster.internal.common.Endings;
-
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.RestoreProgress;
+import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
@@ -85,7 +84,8 @@ final class TaskProgress {
         return node.report()
                 .flatMap(report -> report.outcomeOf(task.operation()))
                 .<List<ClusterEvent>>map(outcome -> outcome.failure().isPresent()
-                        ? List.of(Endings.failed(instance.id(), task, outcome.failure().get(), now))
+                        ? List.of(Endings.failed(
+                                instance.id(), task, outcome.failure().get(), now))
                         : List.of(
                                 new InstanceTaskCompleted(task.operation(), instance.id(), now),
                                 new InstanceRemoved(instance.id(), true, now)))

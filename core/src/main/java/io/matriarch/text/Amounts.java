@@ -1,5 +1,6 @@
 package io.matriarch.text;
 
+import io.matriarch.protocol.evidence.PossibleLoss;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -46,5 +47,18 @@ public final class Amounts {
             unit++;
         }
         return String.format(Locale.ROOT, value < 10 ? "%.1f %s" : "%.0f %s", value, units.get(unit));
+    }
+
+    /** {@code none}, a size, or a size with its upper bound. */
+    public static String loss(PossibleLoss loss) {
+        var known = bytes(loss.knownBytes());
+        if (loss.atMostBytes().isEmpty()) {
+            return "%s known, no upper bound".formatted(known);
+        }
+        long most = loss.atMostBytes().get();
+        if (most > loss.knownBytes()) {
+            return "%s known, up to %s and what was written since the last lag check".formatted(known, bytes(most));
+        }
+        return most == 0 ? "none" : known;
     }
 }

@@ -1,12 +1,11 @@
 package io.matriarch.cluster;
 
-import io.matriarch.protocol.id.OperationId;
-
 import static io.matriarch.testing.Scene.aCluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.ClosedPrimary;
 import io.matriarch.testing.Scene;
 import java.util.List;
@@ -46,11 +45,18 @@ class ClosedPrimarySwitchoverTest {
     @Test
     void theAttemptIsRememberedByItsFlagOrByTheReasonInAnOlderJournal() {
         var started = new SwitchoverStarted(
-                new OperationId("switchover"), scene.state().epoch().next(), instance(1), instance(2), List.of(), scene.now());
+                new OperationId("switchover"),
+                scene.state().epoch().next(),
+                instance(1),
+                instance(2),
+                List.of(),
+                scene.now());
 
         assertThat(isRemembered(started.because("reworded"))).isFalse();
-        assertThat(isRemembered(started.because("reworded").fromClosedPrimary())).isTrue();
-        assertThat(isRemembered(started.because("no standby can open a new connection to pg-test-1"))).isTrue();
+        assertThat(isRemembered(started.because("reworded").fromClosedPrimary()))
+                .isTrue();
+        assertThat(isRemembered(started.because("no standby can open a new connection to pg-test-1")))
+                .isTrue();
     }
 
     private boolean isRemembered(SwitchoverStarted started) {

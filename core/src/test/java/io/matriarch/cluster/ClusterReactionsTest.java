@@ -788,7 +788,8 @@ class ClusterReactionsTest {
                 armed.storage(),
                 armed.site(),
                 armed.clients(),
-                Optional.of(true));
+                Optional.of(true),
+                Optional.empty());
         var seen = scene.seen().with(instance(1), node -> node.reported(alone, scene.now()));
 
         assertThat(MembershipProgress.events(

@@ -3,6 +3,8 @@ package io.matriarch.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.plan.PlannedDecision;
+import io.matriarch.cluster.internal.plan.Planner;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.SiteRoleChanged;
@@ -36,7 +38,9 @@ final class CommandDestructionsTest {
 
     private static Optional<List<Destruction>> destroys(
             DecisionContext before, ClusterCommand command, Decision decision) {
-        return CommandDestructions.on(before, command, (CommandAnswer.Accepted) CommandAnswer.preview(0, decision))
+        var plan = Planner.of(before, command, ((Decision.Accepted) decision).events());
+        return ((CommandAnswer.Accepted)
+                        new PlannedDecision(command, decision, Optional.of(plan), Optional.empty()).preview(0))
                 .destroys();
     }
 

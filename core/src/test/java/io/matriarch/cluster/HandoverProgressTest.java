@@ -78,7 +78,8 @@ class HandoverProgressTest {
 
         assertThat(progress().finished(DONE).getFirst())
                 .isInstanceOfSatisfying(
-                        HandoverEnded.class, end -> assertThat(end.failure().orElseThrow()).startsWith("no pause; no server was stopped"));
+                        HandoverEnded.class,
+                        end -> assertThat(end.failure().orElseThrow()).startsWith("no pause; no server was stopped"));
         finish(DONE);
         assertThat(scene.state().lifecycle()).isEqualTo(Lifecycle.REMOVED);
     }

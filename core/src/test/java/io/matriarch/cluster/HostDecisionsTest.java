@@ -187,7 +187,8 @@ final class HostDecisionsTest {
 
     @Test
     void aCollationThatCouldNotBeComparedNeedsConsent() {
-        for (var missing : List.of("locale or a library of database app", "survey of database app", "locale libc xx_XX")) {
+        for (var missing :
+                List.of("locale or a library of database app", "survey of database app", "locale libc xx_XX")) {
             assertThat(successor(afterHostLoss(Software.of(List.of("missing|" + missing)))
                             .hostVanishes(3)
                             .react()))

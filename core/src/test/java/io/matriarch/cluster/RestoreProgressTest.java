@@ -96,7 +96,8 @@ class RestoreProgressTest {
         scene.workEnded(1, operation(scene), Optional.empty()).react();
 
         assertThat(scene.state().change()).isEmpty();
-        var waiting = RunningOperations.of(scene.state(), scene.seen(), scene.now()).getFirst();
+        var waiting =
+                RunningOperations.of(scene.state(), scene.seen(), scene.now()).getFirst();
         assertThat(waiting.progress().waitsFor()).startsWith("etcd");
         assertThat(scene.decide(waiting.exits().getFirst().command())).isInstanceOf(Decision.Accepted.class);
 
@@ -123,7 +124,8 @@ class RestoreProgressTest {
                 .last()
                 .isInstanceOfSatisfying(
                         InstanceTaskFailed.class,
-                        failed -> assertThat(failed.reason()).isEqualTo("no such restore point; the restore has not changed the cluster's data"));
+                        failed -> assertThat(failed.reason())
+                                .isEqualTo("no such restore point; the restore has not changed the cluster's data"));
         assertThat(scene.state().change()).isEmpty();
         assertThat(scene.state().epoch()).isEqualTo(new Epoch(1));
     }

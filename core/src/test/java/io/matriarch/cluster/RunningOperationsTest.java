@@ -3,7 +3,6 @@ package io.matriarch.cluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.cluster.internal.rollout.CommitWarning;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.ToAgent;
@@ -42,9 +41,8 @@ final class RunningOperationsTest {
     }
 
     private Optional<String> warning(ClusterCommand command) {
-        return CommitWarning.on(cluster.state(), (CommandAnswer.Accepted)
-                        CommandAnswer.preview(0, cluster.copy().send(command)))
-                .warning();
+        return RunningOperations.commitWarning(
+                cluster.state(), ((Decision.Accepted) cluster.copy().send(command)).events());
     }
 
     @Test
@@ -109,7 +107,9 @@ final class RunningOperationsTest {
                 .isEmpty();
         assertThat(new ChangeProgress(state, seen, shown).react(change).events())
                 .singleElement()
-                .isInstanceOfSatisfying(SwitchoverAbandoned.class, end -> assertThat(end.reason()).contains("the shutdown of pg-test-1"));
+                .isInstanceOfSatisfying(
+                        SwitchoverAbandoned.class,
+                        end -> assertThat(end.reason()).contains("the shutdown of pg-test-1"));
     }
 
     @Test

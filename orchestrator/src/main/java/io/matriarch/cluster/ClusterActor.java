@@ -22,12 +22,8 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.BackupCalendar;
 import io.matriarch.cluster.internal.clock.ClockWatch;
 import io.matriarch.cluster.internal.common.ClusterCondition;
-import io.matriarch.cluster.internal.drain.DrainWarnings;
-import io.matriarch.cluster.internal.etcd.EtcdMoveDriver;
-import io.matriarch.cluster.internal.handover.HandoverDriver;
 import io.matriarch.cluster.internal.idle.Idleness;
 import io.matriarch.cluster.internal.journal.JournalCheck;
-import io.matriarch.cluster.internal.rollout.CommitWarning;
 import io.matriarch.cluster.internal.site.SiteCourier;
 import io.matriarch.failover.Assessment.Need;
 import io.matriarch.failover.Deposed;
@@ -47,21 +43,18 @@ import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.clock.RecordedTimes;
 import io.matriarch.protocol.internal.job.RestoreQuery;
-import io.matriarch.story.EventNarrator;
-import io.matriarch.story.EventSentences;
+import io.matriarch.protocol.spec.ClusterSpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
@@ -76,9 +69,21 @@ public final class ClusterActor
     /** What the actor may be told. */
     public sealed interface Message {}
 
-    /** Carry out a command. */
-    public record Execute(ClusterCommand command, Optional<Attribution> by, ActorRef<CommandAnswer> replyTo)
+    /**
+     * Carry out a command.
+     *
+     * @param notAfter by the actor's clock; later its caller may have been told of a time-out, so it is refused
+     */
+    public record Execute(
+            ClusterCommand command,
+            Optional<Attribution> by,
+            ActorRef<CommandAnswer> replyTo,
+            Optional<Instant> notAfter)
             implements Message {
+        /** Without a deadline. */
+        public Execute(ClusterCommand command, Optional<Attribution> by, ActorRef<CommandAnswer> replyTo) {
+            this(command, by, replyTo, Optional.empty());
+        }
 
         /** Without a caller. */
         public Execute(ClusterCommand command, ActorRef<CommandAnswer> replyTo) {
@@ -112,7 +117,7 @@ public final class ClusterActor
     }
 
     /** @param life in which it was heard: what waited while the actor recovered is no news */
-    private record Heard(NodeNews news, long number, long life) implements Message {}
+    private record Heard(NodeNews news, long number, long life, long sentNanos) implements Message {}
 
     private record KeySeen(LeaderKey key, long life) implements Message {}
 
@@ -124,7 +129,7 @@ public final class ClusterActor
     /** Everything has been heard that waited while the event of that number was being written. */
     private record CaughtUp(long sequenceNumber) implements Message {}
 
-    /** etcd has answered the {@link DeciderKey}, or the hosts the {@link HandoverDriver}, which goes on with {@code step}. */
+    /** etcd has answered the {@link DeciderKey}, or one of the {@link Drivers} has its answer; it goes on with {@code step}. */
     private record EtcdAnswered(Runnable step, long life) implements Message {}
 
     private enum Tick implements Message {
@@ -146,26 +151,26 @@ public final class ClusterActor
     private final Surroundings surroundings;
     private final SiteCourier.Clusters others;
     private final SteadyClock clock;
-    private final EventNarrator narrator = new EventNarrator();
+
     private final AttributionAdapter attributions = new AttributionAdapter();
     private final WaitingReads reads = new WaitingReads();
+    private final LeaderKeyWatch watch;
+    private final ClusterLog story;
     private long lives;
     private long heard;
     private IdleWatch idle;
     private JournalCheck journalCheck;
     private Crew crew;
-    private HandoverDriver handovers;
-    private EtcdMoveDriver etcdMoves;
-    private SiteCourier courier;
+    private Drivers drivers;
     private Observations seen;
-    private Optional<LeaderWatch.Subscription> watch = Optional.empty();
+
     private Optional<DeciderKey> deciderKey = Optional.empty();
-    private java.time.Instant askedAt = java.time.Instant.MIN;
+    private Instant askedAt = Instant.MIN;
     private long caughtUpTo;
     private ClockWatch clockWatch;
     private OwnStall stall = new OwnStall();
     private Duration tickEvery = TICK_EVERY;
-    private BackupCalendar calendar = BackupCalendar.from(java.time.Instant.MIN);
+    private BackupCalendar calendar = BackupCalendar.from(Instant.MIN);
 
     private ClusterActor(
             ActorContext<Message> context,
@@ -180,15 +185,15 @@ public final class ClusterActor
         this.timers = timers;
         this.name = name;
         this.surroundings = surroundings;
+        this.watch = new LeaderKeyWatch(surroundings.leaders());
+        this.story = new ClusterLog(name, context::getLog);
         this.clock = new SteadyClock(surroundings.clock(), surroundings.ticker());
         this.seen = Observations.none(clock.instant());
         this.clockWatch = new ClockWatch(ClusterState.unknown(name));
         this.idle = idleWatch();
         this.journalCheck = journalCheck();
         this.crew = new Crew(context, surroundings, idle);
-        this.handovers = new HandoverDriver(surroundings.handovers(), inActor());
-        this.etcdMoves = new EtcdMoveDriver(inActor());
-        this.courier = new SiteCourier(others, inActor());
+        this.drivers = new Drivers(surroundings, others, inActor());
     }
 
     /** The behavior of the cluster {@code name}, with its events under {@code persistenceId}. */
@@ -264,10 +269,10 @@ public final class ClusterActor
                 crew.readCatalog(read);
                 yield Effect().noReply();
             }
-            case Heard(var news, var number, var life)
+            case Heard(var news, var number, var life, var sentNanos)
             when life == lives -> {
                 heard = number;
-                yield onNews(state, news);
+                yield onNews(state, news, sentNanos);
             }
             case KeySeen sighting when sighting.life() == lives -> onKey(state, sighting.key());
             case JournalAnswered answered when answered.life() == lives -> onJournalAnswered(answered.head());
@@ -300,19 +305,7 @@ public final class ClusterActor
         clock.isAfter(RecordedTimes.latest(state));
         clockWatch = new ClockWatch(state);
         begin();
-        if (state.lifecycle() != Lifecycle.UNKNOWN) {
-            log().info(
-                            "{} recovered: {} instances, leader {}, epoch {}{}",
-                            name,
-                            state.instances().size(),
-                            state.leader()
-                                    .map(leader -> leader.instance().value())
-                                    .orElse("none"),
-                            state.epoch(),
-                            state.change()
-                                    .map(change -> ", in progress: " + change)
-                                    .orElse(""));
-        }
+        story.recovered(state);
         direct(state);
     }
 
@@ -329,10 +322,8 @@ public final class ClusterActor
         idle = idleWatch();
         journalCheck = journalCheck();
         crew = new Crew(context, surroundings, idle);
-        handovers = new HandoverDriver(surroundings.handovers(), inActor());
-        etcdMoves = new EtcdMoveDriver(inActor());
-        courier = new SiteCourier(others, inActor());
-        askedAt = java.time.Instant.MIN;
+        drivers = new Drivers(surroundings, others, inActor());
+        askedAt = Instant.MIN;
         calendar = BackupCalendar.from(clock.instant());
         tick(TICK_EVERY);
         journalCheck.start(caughtUpTo);
@@ -342,7 +333,10 @@ public final class ClusterActor
     private IdleWatch idleWatch() {
         var self = context.getSelf();
         var life = lives;
-        return new IdleWatch((news, number) -> self.tell(new Heard(news, number, life)), () -> self.tell(Tick.TICK));
+        return new IdleWatch(
+                (news, number) -> self.tell(
+                        new Heard(news, number, life, surroundings.ticker().nanos())),
+                () -> self.tell(Tick.TICK));
     }
 
     private JournalCheck journalCheck() {
@@ -398,10 +392,8 @@ public final class ClusterActor
         seen = RecordedTimes.shifted(Observations.class, seen, by);
         calendar = calendar.afterCorrection(by);
         stall = new OwnStall();
-        askedAt = java.time.Instant.MIN;
-        handovers = new HandoverDriver(surroundings.handovers(), inActor());
-        etcdMoves = new EtcdMoveDriver(inActor());
-        courier = new SiteCourier(others, inActor());
+        askedAt = Instant.MIN;
+        drivers = new Drivers(surroundings, others, inActor());
     }
 
     /** What the calendar orders is decided on as if an operator had, once nothing else is under way. */
@@ -411,38 +403,72 @@ public final class ClusterActor
             var due = calendar.advance(new DecisionContext(state, seen, now, surroundings.ids()));
             calendar = due.next();
             if (!due.events().isEmpty()) {
-                return Effect()
-                        .persist(due.events())
-                        .thenRun((ClusterState next) -> onPersisted(due.events()))
-                        .thenNoReply();
+                return record(due.events());
             }
         }
         return react(state);
     }
 
     private ReplyEffect<ClusterEvent, ClusterState> onExecute(ClusterState state, Execute execute) {
+        var turn = turn(state, execute);
+        var command = execute.command().withoutOptions();
+        if (turn.isAccepted() && command instanceof ClusterCommand.Apply(var spec)) {
+            onApplied(state, spec);
+        }
+        if (turn.events().isEmpty()) {
+            if (turn.isAccepted() && !isBehindItsNews()) {
+                direct(state);
+            }
+            return Effect().reply(execute.replyTo(), turn.answer().apply(lastSequenceNumber(context)));
+        }
+        return Effect()
+                .persist(attributions.attach(turn.events(), execute.by()))
+                .thenRun((ClusterState next) -> {
+                    onPersisted(turn.events());
+                    var answer = turn.answer().apply(lastSequenceNumber(context));
+                    if (answer instanceof CommandAnswer.Accepted accepted && deciderKey.isPresent()) {
+                        deciderKey.get().acknowledge(command, accepted, execute.replyTo()::tell);
+                    } else {
+                        execute.replyTo().tell(answer);
+                    }
+                })
+                .thenNoReply();
+    }
+
+    private CommandTurn turn(ClusterState state, Execute execute) {
+        if (execute.notAfter().filter(clock.peek()::isAfter).isPresent()) {
+            return CommandTurn.refusing(new Refusal.NotReady(
+                    name, "the command has waited too long for its orchestrator, and was not executed"));
+        }
         if (state.lifecycle() == Lifecycle.UNKNOWN && clock.gap().abs().compareTo(ClockWatch.NOTICEABLE) > 0) {
             jump(clock.gap());
         }
-        var now = clock.instant();
-        var refusal =
-                deciderKey.flatMap(key -> key.refusal(state, lastSequenceNumber(context), seen, execute.command()));
-        if (refusal.isPresent()) {
-            return Effect().reply(execute.replyTo(), new CommandAnswer.Refused(refusal.get()));
+        var decision = new DecisionContext(state, seen, clock.instant(), surroundings.ids());
+        return deciderKey
+                .flatMap(key -> key.refusal(
+                        state,
+                        lastSequenceNumber(context),
+                        seen,
+                        execute.command().withoutOptions()))
+                .map(CommandTurn::refusing)
+                .orElseGet(() -> CommandTurn.of(decision, execute.command(), log()));
+    }
+
+    private void onApplied(ClusterState state, ClusterSpec spec) {
+        if (state.lifecycle() == Lifecycle.REMOVED) {
+            // The hosts may have changed in any way since their last reports.
+            List.copyOf(seen.nodes().keySet()).forEach(id -> seen = seen.without(id));
         }
-        var decision = ClusterDecider.decide(state, execute.command(), seen, now, surroundings.ids());
-        if (execute.command().dryRun()) {
-            var preview = CommitWarning.added(state, CommandAnswer.preview(lastSequenceNumber(context), decision));
-            var before = DecisionContext.preview(state, seen, now);
-            return Effect()
-                    .reply(
-                            execute.replyTo(),
-                            CommandDestructions.added(before, execute.command(), DrainWarnings.added(before, preview)));
-        }
-        return switch (decision) {
-            case Decision.Accepted accepted -> onAccepted(state, execute, accepted);
-            case Decision.Refused refused -> onRefused(state, execute, refused.refusal());
-        };
+        seen = seen.applied(spec, clock.instant());
+        // What was declared before may have been changed by hand.
+        crew.remindOfDeclaration();
+    }
+
+    private ReplyEffect<ClusterEvent, ClusterState> record(List<ClusterEvent> events) {
+        return Effect()
+                .persist(events)
+                .thenRun((ClusterState next) -> onPersisted(events))
+                .thenNoReply();
     }
 
     private ReplyEffect<ClusterEvent, ClusterState> onFindDrift(ClusterState state, FindDrift find) {
@@ -455,67 +481,17 @@ public final class ClusterActor
         return Effect().noReply();
     }
 
-    private ReplyEffect<ClusterEvent, ClusterState> onAccepted(
-            ClusterState state, Execute execute, Decision.Accepted accepted) {
-        if (execute.command() instanceof ClusterCommand.Apply(var spec)) {
-            if (state.lifecycle() == Lifecycle.REMOVED) {
-                // The hosts may have changed in any way since their last reports.
-                List.copyOf(seen.nodes().keySet()).forEach(id -> seen = seen.without(id));
-            }
-            seen = seen.applied(spec, clock.instant());
-            // Somebody may have changed by hand what was declared before. After a restart of ours agents are told
-            // anyway.
-            crew.remindOfDeclaration();
-        }
-        if (accepted.events().isEmpty()) {
-            if (!isBehindItsNews()) {
-                direct(state);
-            }
-            return Effect().reply(execute.replyTo(), answer(accepted.operation(), List.of()));
-        }
-        return Effect()
-                .persist(attributions.attach(accepted.events(), execute.by()))
-                .thenRun((ClusterState next) -> {
-                    onPersisted(accepted.events());
-                    var warned = CommitWarning.on(state, answer(accepted.operation(), accepted.events()));
-                    var before = DecisionContext.preview(state, seen, clock.instant());
-                    acknowledge(
-                            execute,
-                            CommandDestructions.on(before, execute.command(), DrainWarnings.on(before, warned)));
-                })
-                .thenNoReply();
-    }
-
-    private void acknowledge(Execute execute, CommandAnswer.Accepted answer) {
-        deciderKey.ifPresentOrElse(
-                key -> key.acknowledge(execute.command(), answer, execute.replyTo()::tell),
-                () -> execute.replyTo().tell(answer));
-    }
-
-    private ReplyEffect<ClusterEvent, ClusterState> onRefused(ClusterState state, Execute execute, Refusal refusal) {
-        var word = execute.command().word();
-        log().info("{}: {} refused: {}", name, word, refusal.sentence());
-        var answer = new CommandAnswer.Refused(refusal);
-        if (state.lifecycle() != Lifecycle.MANAGED || !refusal.isWorthRecording()) {
-            return Effect().reply(execute.replyTo(), answer);
-        }
-        var record = new CommandRefused(word, refusal.code(), refusal.sentence(), clock.instant());
-        return Effect()
-                .persist(attributions.attach(List.of(record), execute.by()))
-                .thenRun((ClusterState next) -> onPersisted(List.of(record)))
-                .thenReply(execute.replyTo(), next -> answer);
-    }
-
-    private CommandAnswer.Accepted answer(Optional<OperationId> operation, List<ClusterEvent> events) {
-        return CommandAnswer.Accepted.endingAt(lastSequenceNumber(context), operation, events);
-    }
-
-    private ReplyEffect<ClusterEvent, ClusterState> onNews(ClusterState state, NodeNews news) {
+    private ReplyEffect<ClusterEvent, ClusterState> onNews(ClusterState state, NodeNews news, long sentNanos) {
         var repeated = Sightings.isRepeated(seen, news);
         seen = Sightings.add(state, seen, news, clock.instant());
         switch (news) {
             case NodeNews.FenceEnded ended -> crew.fenceEnded(ended.instance(), ended.outcome(), clock.instant());
-            case NodeNews.Requested requested -> RestRelay.take(context, state, requested);
+            case NodeNews.Requested requested ->
+                RestRelay.take(
+                        context,
+                        state,
+                        requested,
+                        clock.peek().minusNanos(surroundings.ticker().nanos() - sentNanos));
             case NodeNews.StaleEpoch n ->
                 log().warn(
                                 "{}: the agent rejected stale epoch {}; it has accepted epoch {}",
@@ -527,10 +503,7 @@ public final class ClusterActor
                 var answered = UpgradeOrders.event(state, from, message, clock.instant()).stream()
                         .toList();
                 if (!answered.isEmpty() && mayReact(state)) {
-                    return Effect()
-                            .persist(answered)
-                            .thenRun((ClusterState next) -> onPersisted(answered))
-                            .thenNoReply();
+                    return record(answered);
                 }
             }
             // Of its link and of what the agent says to orders the supervisor has told the log.
@@ -593,9 +566,8 @@ public final class ClusterActor
                     })
                     .thenNoReply();
         }
-        var reaction = courier.react(decision)
-                .or(() -> handovers.react(state, seen, now, surroundings.ids()))
-                .orElseGet(() -> ClusterReactions.react(state, seen, now, surroundings.ids()));
+        var reaction =
+                drivers.react(decision).orElseGet(() -> ClusterReactions.react(state, seen, now, surroundings.ids()));
         if (reaction.events().isEmpty()) {
             reaction.needs().forEach(need -> fulfil(state, need));
             direct(state);
@@ -622,10 +594,10 @@ public final class ClusterActor
     }
 
     /** If so, this turn must touch nothing more of what it has lent. */
-    private boolean beginsToIdle(ClusterState state, java.time.Instant now) {
+    private boolean beginsToIdle(ClusterState state, Instant now) {
         var decision = DecisionContext.preview(state, seen, now);
         return crew.isIdle(state)
-                && courier.isIdle()
+                && drivers.isIdle()
                 && Idleness.until(decision, RunningOperations.in(decision), calendar)
                         .map(until -> new IdleWatch.Loan(
                                 state, lastSequenceNumber(context), until, clock, clockWatch, stall, deciderKey))
@@ -633,18 +605,16 @@ public final class ClusterActor
                         .isPresent();
     }
 
-    private ReplyEffect<ClusterEvent, ClusterState> advanceEtcdMove(ClusterState state, java.time.Instant now) {
-        var event =
-                watch.flatMap(etcd -> etcdMoves.react(new DecisionContext(state, seen, now, surroundings.ids()), etcd));
+    private ReplyEffect<ClusterEvent, ClusterState> advanceEtcdMove(ClusterState state, Instant now) {
+        var event = watch.subscription()
+                .flatMap(etcd ->
+                        drivers.advanceEtcdMove(new DecisionContext(state, seen, now, surroundings.ids()), etcd));
         if (event.isEmpty()) {
             return Effect().noReply();
         }
         // The endpoints for the agents have changed.
         crew.remindOfDeclaration();
-        return Effect()
-                .persist(event.get())
-                .thenRun((ClusterState next) -> onPersisted(List.of(event.get())))
-                .thenNoReply();
+        return record(List.of(event.get()));
     }
 
     /** A leader change that agents began is taken up like one found in the journal after a restart. */
@@ -683,7 +653,7 @@ public final class ClusterActor
             }
             case LEADER_KEY -> {
                 if (mayAskAgain()) {
-                    watch.ifPresent(LeaderWatch.Subscription::refresh);
+                    watch.subscription().ifPresent(LeaderWatch.Subscription::refresh);
                 }
             }
             case FENCE -> state.leader().map(Leadership::instance).ifPresent(id -> crew.fence(id, clock.instant()));
@@ -705,18 +675,10 @@ public final class ClusterActor
      * first, so the word that nothing is left of it goes to the end of the queue.
      */
     private void onPersisted(List<? extends ClusterEvent> events) {
-        if (log().isInfoEnabled()) {
-            events.forEach(this::tell);
-        }
+        story.persisted(events);
         stall.wrote(clock.instant());
         journalCheck.wrote(lastSequenceNumber(context));
         context.getSelf().tell(new CaughtUp(lastSequenceNumber(context)));
-    }
-
-    /** What {@code matriarch events} would print, for who reads the log at night. */
-    private void tell(ClusterEvent event) {
-        log().info("{}: {}", name, narrator.sentence(event));
-        EventSentences.details(event).forEach(detail -> log().info("{}:   {}", name, detail));
     }
 
     private ReplyEffect<ClusterEvent, ClusterState> onCaughtUp(ClusterState state, long sequenceNumber) {
@@ -734,28 +696,9 @@ public final class ClusterActor
         } else {
             crew.connect(state);
         }
-        switch (state.lifecycle()) {
-            case MANAGED, LEAVING -> openWatch(state);
-            case UNKNOWN, REMOVED -> {
-                watch.ifPresent(LeaderWatch.Subscription::forget);
-                closeWatch();
-            }
-        }
-    }
-
-    private void openWatch(ClusterState state) {
-        watch.ifPresent(open -> open.configure(state.settings()));
-        if (watch.isEmpty()) {
-            var self = context.getSelf();
-            var life = lives;
-            var told = new AtomicReference<LeaderKey>();
-            watch = Optional.of(surroundings.leaders().watch(name, state.settings(), key -> {
-                // A watch that polls says the same again and again.
-                if (!key.equals(told.getAndSet(key))) {
-                    self.tell(new KeySeen(key, life));
-                }
-            }));
-        }
+        var self = context.getSelf();
+        var life = lives;
+        watch.follow(state, key -> self.tell(new KeySeen(key, life)));
     }
 
     /** Releasing the decider key lets the agents take over at once, also when the journal has failed. */
@@ -765,12 +708,7 @@ public final class ClusterActor
         surroundings.connector().prefer(name, false);
         deciderKey.ifPresent(DeciderKey::release);
         deciderKey = Optional.empty();
-        closeWatch();
-    }
-
-    private void closeWatch() {
-        watch.ifPresent(LeaderWatch.Subscription::close);
-        watch = Optional.empty();
+        watch.close();
     }
 
     private ClusterView view(ClusterState state, Observations seen) {
@@ -782,7 +720,7 @@ public final class ClusterActor
                 InstanceRows.of(state, seen),
                 ClusterCondition.archives(state, seen),
                 InstanceRows.parameters(state, seen),
-                Optional.of(LiveInputs.of(state, seen, clock.last(), refusal)));
+                Optional.of(LiveInputs.of(state, seen, clock.peek(), refusal)));
     }
 
     private Logger log() {

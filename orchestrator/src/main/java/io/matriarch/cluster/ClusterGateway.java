@@ -8,11 +8,13 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.job.RestoreQuery;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** The way to the clusters for HTTP and whoever else asks from outside the actors. */
 public interface ClusterGateway {
@@ -23,6 +25,12 @@ public interface ClusterGateway {
     /** The same for a caller, whom a gateway with a journal records with the command's events. */
     default CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command, Attribution by) {
         return execute(cluster, command);
+    }
+
+    /** The same for a caller who waits only for the time that is {@code left}. A gateway with actors begins no command after that. */
+    default CompletionStage<CommandAnswer> execute(
+            ClusterName cluster, ClusterCommand command, Attribution by, Supplier<Duration> left) {
+        return execute(cluster, command, by);
     }
 
     /** A cluster as it is now; empty when there is none of that name. */

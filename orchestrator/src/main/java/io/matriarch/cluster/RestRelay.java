@@ -11,6 +11,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.InstanceReloadOrdered;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /** Gives a request from an agent's REST port to the cluster actor as any other command, and sends the answer back. */
@@ -19,16 +20,24 @@ final class RestRelay {
     /** Less than an agent waits for the reply. */
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
+    /** Leaves time for the journal and the reply. */
+    private static final Duration START = Duration.ofSeconds(12);
+
     private RestRelay() {}
 
-    static void take(ActorContext<ClusterActor.Message> context, ClusterState state, NodeNews.Requested news) {
+    static void take(
+            ActorContext<ClusterActor.Message> context,
+            ClusterState state,
+            NodeNews.Requested news,
+            Instant receivedAt) {
         switch (RestRequests.of(state, news.instance(), news.message().request())) {
             case RestRequests.Step.Reply(var reply) -> reply(news, reply);
             case RestRequests.Step.Execute(var command) -> {
                 var by = Optional.of(caller(state, news));
                 var _ = AskPattern.<ClusterActor.Message, CommandAnswer>ask(
                                 context.getSelf(),
-                                replyTo -> new ClusterActor.Execute(command, by, replyTo),
+                                replyTo -> new ClusterActor.Execute(
+                                        command, by, replyTo, Optional.of(receivedAt.plus(START))),
                                 TIMEOUT,
                                 context.getSystem().scheduler())
                         .thenAccept(answer -> answered(state, news, answer));

@@ -15,7 +15,7 @@ import java.util.Optional;
 /** What would be in the way of a restore, in a cluster that declares backups. */
 final class BackupRisk {
 
-    /** A new primary takes its first backup by itself. */
+    /** A new cluster takes its first backup by itself. An older one has lost its backups, such as with a replaced host. */
     private static final Duration FIRST_BACKUP = Duration.ofHours(1);
 
     private static final Duration OLD_WITHOUT_SCHEDULE = Duration.ofDays(7);
@@ -42,9 +42,10 @@ final class BackupRisk {
                 .flatMap(archive -> archive.backups().stream())
                 .map(ArchiveReport.Backup::endedAt)
                 .max(Comparator.naturalOrder());
-        if (newest.isEmpty() && now.isAfter(leader.since().plus(FIRST_BACKUP))) {
+        if (newest.isEmpty()
+                && (leader.epoch().value() > 1 || now.isAfter(leader.since().plus(FIRST_BACKUP)))) {
             findings.add(Risk.Finding.warning(
-                    "no-backup", "there is no backup; run `matriarch backup %s`".formatted(state.name())));
+                    "no-backup", "there is no backup in reach; run `matriarch backup %s`".formatted(state.name())));
         }
         newest.filter(end -> end.isBefore(oldestAcceptable(declared.get(), now)))
                 .ifPresent(end -> findings.add(Risk.Finding.warning(

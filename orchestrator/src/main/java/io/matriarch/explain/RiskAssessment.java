@@ -19,6 +19,8 @@ import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.ClosedPrimary;
+import io.matriarch.protocol.internal.condition.Condition;
+import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.sync.DeadlineWaiver;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
@@ -85,6 +87,7 @@ public final class RiskAssessment {
         findMissingAgent(primary);
         findObstacles(ruling, primary);
         findConditions();
+        findDrainedHosts();
         var successor = ruling.target().filter(_ -> !state.isOutdated());
         var outage = successor.map(next -> outage(next).plus(untilAlone(ruling, primary)));
         successor.ifPresent(next -> findDrawbacks(ruling, primary, next));
@@ -124,17 +127,31 @@ public final class RiskAssessment {
     }
 
     private void findConditions() {
-        var conditions = live.conditions().orElse(List.of());
-        conditions.stream()
-                .filter(text -> !AccessNotices.isBypass(text))
-                .forEach(text -> findings.add(Risk.Finding.warning("condition", text)));
-        var roles = AccessNotices.bypassing(state, conditions);
+        for (var id : state.instances().keySet()) {
+            live.conditionsOf(id).stream()
+                    .filter(one -> one.isFault() && !one.is(Condition.Code.ACCESS_RULE_BYPASSED))
+                    .forEach(one -> findings.add(Risk.Finding.warning("condition", id + ": " + one.message())));
+        }
+        var roles = AccessNotices.bypassing(state, AccessNotices.reported(live));
         if (!roles.isEmpty()) {
             findings.add(Risk.Finding.critical(
                     "access-rule-bypassed",
                     "PgBouncer admits logins that the access rules refuse: %s; `matriarch apply` closes that"
                             .formatted(LostAccess.list(roles))));
         }
+    }
+
+    private void findDrainedHosts() {
+        state.instances().values().stream()
+                .filter(member -> !state.isLedBy(member.id())
+                        && member.hostOrNone()
+                                .work()
+                                .filter(work -> work.phase() == HostWork.Phase.DRAINED && work.rests())
+                                .isPresent())
+                .forEach(member -> findings.add(Risk.Finding.warning(
+                        "host-drained",
+                        "%1$s is drained: its replication slot keeps WAL, and holds VACUUM back on the primary, until `matriarch host undrain %1$s` or `matriarch remove %2$s %1$s`"
+                                .formatted(member.id(), state.name()))));
     }
 
     private void findMissingAgent(InstanceId primary) {
@@ -157,8 +174,8 @@ public final class RiskAssessment {
     }
 
     private void findClosedPort(InstanceId primary) {
-        var witnesses = live.conditions().orElse(List.of()).stream()
-                .flatMap(text -> ClosedPrimary.in(text, primary).stream())
+        var witnesses = state.instances().keySet().stream()
+                .flatMap(id -> ClosedPrimary.in(live.conditionsOf(id), primary).stream())
                 .count();
         var standbys = state.instances().keySet().stream()
                 .filter(id ->
@@ -235,14 +252,14 @@ public final class RiskAssessment {
         }
     }
 
-    static List<String> lostSlots(Observations seen, InstanceId primary, InstanceId successor) {
+    private static List<String> lostSlots(Observations seen, InstanceId primary, InstanceId successor) {
         var ready = slots(seen, successor);
         return slots(seen, primary).stream()
                 .filter(name -> !ready.contains(name))
                 .toList();
     }
 
-    static String slotsSentence(List<String> slots, InstanceId successor) {
+    private static String slotsSentence(List<String> slots, InstanceId successor) {
         return "these replication slots are not ready on %s and would be lost: %s"
                 .formatted(successor, String.join(", ", slots));
     }

@@ -3,6 +3,7 @@ package io.matriarch.http;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.Connection;
+import akka.http.javadsl.model.headers.TimeoutAccess;
 import akka.stream.Materializer;
 import io.matriarch.access.FailedLogins;
 import io.matriarch.access.TokenText;
@@ -17,6 +18,7 @@ import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.Shown;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.runtime.Ticker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +42,9 @@ import org.slf4j.LoggerFactory;
 final class Router {
 
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
+
+    /** Less than the request timeout of {@link HttpApi}. */
+    private static final Duration FOR_COMMANDS = Duration.ofSeconds(115);
 
     private final List<Route> routes;
     private final Guard guard;
@@ -64,6 +70,13 @@ final class Router {
     }
 
     CompletionStage<HttpResponse> handle(HttpRequest request, Connections.Connection connection) {
+        var ticker = Ticker.system();
+        var arrived = ticker.nanos();
+        Supplier<Duration> timeLeft = () -> FOR_COMMANDS.minusNanos(ticker.nanos() - arrived);
+        // Akka's own answer is a 503, which in this API means that nothing was done.
+        request.getHeader(TimeoutAccess.class)
+                .ifPresent(
+                        header -> header.timeoutAccess().updateHandler(late -> problem(late, new TimeoutException())));
         var found = find(request);
         var open = found.filter(it -> it.route().role().isEmpty()).isPresent();
         var response = guard.admit(request, open)
@@ -72,8 +85,8 @@ final class Router {
                         return refuse(request, withoutCaller(request, failure)).thenApply(Router::closing);
                     }
                     return open
-                            ? dispatch(request, found, login).thenApply(Router::closing)
-                            : onConnection(request, found, login, connection);
+                            ? dispatch(request, found, login, timeLeft).thenApply(Router::closing)
+                            : onConnection(request, found, login, connection, timeLeft);
                 })
                 .thenCompose(stage -> stage)
                 .exceptionally(failure -> problem(request, unwrapped(failure)))
@@ -88,16 +101,21 @@ final class Router {
     }
 
     private CompletionStage<HttpResponse> onConnection(
-            HttpRequest request, Optional<Found> found, Login login, Connections.Connection connection) {
+            HttpRequest request,
+            Optional<Found> found,
+            Login login,
+            Connections.Connection connection,
+            Supplier<Duration> timeLeft) {
         try {
             connection.admit(login.caller());
         } catch (Rejection tooMany) {
             return refuse(request, logged(request, login, tooMany)).thenApply(Router::closing);
         }
-        return dispatch(request, found, login);
+        return dispatch(request, found, login, timeLeft);
     }
 
-    private CompletionStage<HttpResponse> dispatch(HttpRequest request, Optional<Found> match, Login login) {
+    private CompletionStage<HttpResponse> dispatch(
+            HttpRequest request, Optional<Found> match, Login login, Supplier<Duration> timeLeft) {
         try {
             var found = match.orElseThrow(() -> noRoute(request));
             var route = found.route();
@@ -107,7 +125,7 @@ final class Router {
             }
             var memory = bodies.reserve(request, route);
             return bodies.receive(request, route)
-                    .thenApply(body -> new Call(request, route.contract(), found.captures(), body, login))
+                    .thenApply(body -> new Call(request, route.contract(), found.captures(), body, login, timeLeft))
                     .thenCompose(call -> route.acts() && !route.secretResponse()
                             ? answers.once(call, () -> respond(route, call))
                             : respond(route, call))
@@ -184,7 +202,9 @@ final class Router {
     private static HttpResponse problem(HttpRequest request, Throwable failure) {
         var path = Shown.of(TokenText.redacted(request.getUri().getPathString()));
         return switch (failure) {
-            case Rejection r -> r.withItsHeaders(Answers.problem(r.fault().at(path, r.detail(), r.violations())));
+            case Rejection r ->
+                r.withItsHeaders(Answers.problem(
+                        r.fault().at(path, r.detail(), r.violations()).with(r.condition())));
             case ClusterUnavailableException unsent ->
                 Answers.problem(Fault.NOT_READY.at(path, String.valueOf(unsent.getMessage()), List.of()));
             case JournalException journal

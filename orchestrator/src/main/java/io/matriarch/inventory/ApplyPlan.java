@@ -92,6 +92,7 @@ public record ApplyPlan(List<PlanStep> steps) {
             var contradictions = new Contradictions(inventory.file(), errors);
             contradictions.check(declared.spec(), state, tenants, running);
             contradictions.checkMode(declared, state);
+            DeclarationSize.excess(declared).ifPresent(rule -> contradictions.add(name.value(), "", rule));
             contradictions.checkUpstream(declared, state, nodes);
             SitePairs.contradiction(declared.spec(), current)
                     .ifPresent(rule -> contradictions.add(name.value(), "", rule));

@@ -1,9 +1,5 @@
 package io.matriarch.server;
 
-import io.matriarch.runtime.internal.HostAliases;
-import java.net.InetAddress;
-import io.matriarch.host.internal.etcd.InstanceAddresses;
-
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.setup.Setup;
@@ -24,6 +20,7 @@ import io.matriarch.fleet.internal.host.HostAccess;
 import io.matriarch.fleet.internal.host.HostCoordinator;
 import io.matriarch.handover.HandoverSteps;
 import io.matriarch.handover.SurveyingPlanner;
+import io.matriarch.host.internal.etcd.InstanceAddresses;
 import io.matriarch.host.internal.etcd.ProbedVoters;
 import io.matriarch.http.AccessPorts;
 import io.matriarch.http.ApiTls;
@@ -44,6 +41,7 @@ import io.matriarch.runtime.RandomIds;
 import io.matriarch.runtime.SecureChance;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.runtime.Ticker;
+import io.matriarch.runtime.internal.HostAliases;
 import io.matriarch.secret.SharedKeyAgreement;
 import io.matriarch.signpost.OrchestratorTargets;
 import io.matriarch.signpost.SignpostKeeper;
@@ -54,6 +52,7 @@ import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.TlsEndpoint;
 import io.matriarch.webhook.Webhook;
 import io.matriarch.webhook.Webhooks;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,7 +1,5 @@
 package io.matriarch.ssh;
 
-import java.util.Optional;
-
 import io.matriarch.cluster.internal.host.FleetHost;
 import io.matriarch.failover.Timings;
 import io.matriarch.fleet.internal.host.HostPrograms;
@@ -12,6 +10,7 @@ import io.matriarch.protocol.internal.host.Standing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Runs {@code maintain.sh} and {@code addresses.sh}, each in a session of its own. */
 record SshHostPrograms(SshConnector connector, AgentInstallation installation) implements HostPrograms {

@@ -396,16 +396,7 @@ public final class EventSentences {
 
     /** {@code none}, a size, or a size with its upper bound. */
     public static String words(PossibleLoss loss) {
-        var known = Amounts.bytes(loss.knownBytes());
-        if (loss.atMostBytes().isEmpty()) {
-            return "%s known, no upper bound".formatted(known);
-        }
-        long most = loss.atMostBytes().get();
-        if (most > loss.knownBytes()) {
-            return "%s known, up to %s and what was written since the last lag check"
-                    .formatted(known, Amounts.bytes(most));
-        }
-        return most == 0 ? "none" : known;
+        return Amounts.loss(loss);
     }
 
     private static List<String> details(List<Evidence> evidence, List<CandidateVerdict> candidates) {
@@ -433,7 +424,7 @@ public final class EventSentences {
     }
 
     private static String fate(boolean deleted) {
-        return deleted ? "is deleted" : "is kept on disk";
+        return deleted ? "is deleted" : "is kept on disk, unless an earlier --delete-data has deleted it";
     }
 
     private static String word(Enum<?> constant) {

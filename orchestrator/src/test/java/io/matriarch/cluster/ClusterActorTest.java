@@ -96,6 +96,27 @@ class ClusterActorTest {
     }
 
     @Test
+    void aCommandThatHasWaitedBeyondItsDeadlineDoesNotBegin() {
+        var cluster = start();
+        var view = kit.<ClusterView>createTestProbe();
+        var answer = kit.<CommandAnswer>createTestProbe();
+        var apply = new ClusterCommand.Apply(Scene.declaration());
+        cluster.tell(new ClusterActor.GetView(view.getRef()));
+        var then = view.receiveMessage(java.time.Duration.ofSeconds(10))
+                .live()
+                .orElseThrow()
+                .at();
+
+        cluster.tell(new ClusterActor.Execute(apply, Optional.empty(), answer.getRef(), Optional.of(then)));
+        assertThat(answer.receiveMessage()).asString().contains("waited too long");
+        assertThat(journal.persistedInStorage(PERSISTENCE_ID)).isEmpty();
+
+        cluster.tell(
+                new ClusterActor.Execute(apply, Optional.empty(), answer.getRef(), Optional.of(then.plusSeconds(60))));
+        assertThat(answer.receiveMessage(java.time.Duration.ofSeconds(10))).isInstanceOf(CommandAnswer.Accepted.class);
+    }
+
+    @Test
     void recordsTheBootstrapBeforeAnyAgentHearsOfIt() {
         nodes.haveNoData();
         var cluster = start();

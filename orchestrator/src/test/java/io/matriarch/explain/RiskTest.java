@@ -17,12 +17,16 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HostWorkChanged;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.NameList;
+import io.matriarch.protocol.internal.host.HostOrder;
+import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.sync.DurabilityReport;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.BackupSchedule;
@@ -193,6 +197,18 @@ class RiskTest {
             assertThat(risk(scene).level()).isEqualTo("critical");
             assertThat(codes(risk(scene))).startsWith("commits-wait");
         }
+    }
+
+    @Test
+    void aDrainedHostHoldsVacuumBack() {
+        var scene = Scene.aCluster();
+        var order = new HostOrder(new OperationId("drain"), Optional.empty(), Optional.empty(), false);
+        var work = new HostWork(order, HostWork.Phase.DRAINED, scene.now(), Optional.empty(), Optional.empty());
+        scene.happened(new HostWorkChanged(Scene.instance(3), work, scene.now()));
+
+        assertThat(risk(scene).findings())
+                .anyMatch(finding -> finding.code().equals("host-drained")
+                        && finding.message().contains("VACUUM"));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.matriarch.http.DecidingApi.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,31 @@ final class ApplyDestroysTest {
                     .as("a cluster without a primary has nothing to drop")
                     .containsExactly("main password: the present password of app");
             assertThat(destroys(api, after, false)).isEqualTo(planned);
+        }
+    }
+
+    @Test
+    void aNewRoleHasNoPasswordToLose() throws Exception {
+        try (var api = new DecidingApi()) {
+            destroys(api, BEFORE, false);
+
+            assertThat(destroys(api, BEFORE.replace("one}", "one}, {name: fresh, password: two}"), true))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void aDeclarationThatNoAgentCanHoldIsRefusedBeforeItIsRecorded() throws Exception {
+        try (var api = new DecidingApi()) {
+            var roles = IntStream.range(0, 8000)
+                    .mapToObj("{name: tenant_%d}"::formatted)
+                    .toList();
+            var reply = api.send("/v1/apply", cluster("main", "10.0.0.1", "pg_users: " + roles), false);
+
+            assertThat(reply.status()).isEqualTo(422);
+            assertThat(reply.response().body()).contains("an agent's configuration can hold 992 KiB");
+            assertThat(api.server.clusters.commands()).isEmpty();
+            api.apply(cluster("main", "10.0.0.1", "pg_users: " + roles.subList(0, 2000)), 202);
         }
     }
 }

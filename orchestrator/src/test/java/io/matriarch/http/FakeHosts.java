@@ -1,7 +1,5 @@
 package io.matriarch.http;
 
-import java.util.Optional;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.internal.host.EtcdHosts;
@@ -11,6 +9,7 @@ import io.matriarch.fleet.internal.host.HostPrograms;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.OperationId;
 import java.util.List;
+import java.util.Optional;
 
 /** Etcds and maintenance programs as a test lays them down. The API may only look at them. */
 public final class FakeHosts implements HostPrograms, EtcdVoters {

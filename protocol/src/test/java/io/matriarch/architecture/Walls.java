@@ -36,6 +36,8 @@ public final class Walls {
     static final DescribedPredicate<JavaClass> PURE = resideInAnyPackage(
                     "io.matriarch.protocol..",
                     "io.matriarch.failover..",
+                    "io.matriarch.cluster.internal.command..",
+                    "io.matriarch.cluster.internal.plan..",
                     "io.matriarch.agent..",
                     "io.matriarch.inventory..")
             .or(nameMatching("io\\.matriarch\\.cluster\\.ClusterDecider(\\$.*)?"))

@@ -2,8 +2,8 @@ package io.matriarch.agent.callback;
 
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.sidecar.Troubles;
-import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,8 +45,9 @@ public final class CallbackRunner implements AutoCloseable {
 
     private void ended(Callback callback, Optional<String> failure) {
         troubles.tell(
+                Condition.Code.ADVICE,
                 callback.key(),
-                failure.map(why -> AgentReport.ADVICE + "%s on %s %s".formatted(callback.key(), instance, why)));
+                failure.map(why -> "%s on %s %s".formatted(callback.key(), instance, why)));
     }
 
     @Override

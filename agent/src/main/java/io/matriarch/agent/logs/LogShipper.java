@@ -5,6 +5,7 @@ import io.matriarch.agent.logs.LogTail.Piece;
 import io.matriarch.agent.rest.MetricsPort;
 import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.LogsSpec;
 import io.matriarch.runtime.Pause;
 import java.io.IOException;
@@ -125,9 +126,12 @@ public final class LogShipper implements AutoCloseable {
         var closed = metrics.open(now.get().address(), around.logsPort());
         // Logs are sent without it, too: the port may be somebody else's. Where they are not, that may be a promtail,
         // which has its own Loki.
-        troubles.tell(METRICS, closed.filter(_ -> around.logs().isPresent()));
+        troubles.tell(
+                Condition.Code.MONITORING,
+                METRICS,
+                closed.filter(_ -> around.logs().isPresent()));
         if (around.logs().isEmpty()) {
-            troubles.tell(LOGS, Optional.empty());
+            troubles.tell(Condition.Code.MONITORING, LOGS, Optional.empty());
             return closed.map(_ -> BETWEEN_LOOKS);
         }
         return Optional.of(round(now.get(), around.logs().get()));
@@ -165,7 +169,8 @@ public final class LogShipper implements AutoCloseable {
             complaints.add("cannot save the log positions, so lines will be shipped again after an agent restart: "
                     + unwritable.getMessage());
         }
-        troubles.tell(LOGS, complaints.stream().findFirst().or(() -> refusal));
+        troubles.tell(
+                Condition.Code.MONITORING, LOGS, complaints.stream().findFirst().or(() -> refusal));
         return next;
     }
 

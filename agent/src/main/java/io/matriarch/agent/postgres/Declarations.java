@@ -12,8 +12,8 @@ import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ScramVerifier;
 import io.matriarch.agent.postgres.internal.server.Signal;
 import io.matriarch.agent.postgres.internal.server.Sql;
-import io.matriarch.protocol.agent.ContentsReport.Shortfall;
 import io.matriarch.protocol.agent.ContentsReport;
+import io.matriarch.protocol.agent.ContentsReport.Shortfall;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
@@ -45,7 +45,8 @@ final class Declarations {
         this.extensions = extensions;
         catalog = new CatalogWork(clock);
         differences = new DriftWatch(server.working, server::insideOf, server.waiting.ticker());
-        guard = new CatalogGuard(server.home, server.working, server.commands, server.files, server.waiting.ticker(), catalog);
+        guard = new CatalogGuard(
+                server.home, server.working, server.commands, server.files, server.waiting.ticker(), catalog);
     }
 
     CatalogWork catalog() {
@@ -105,7 +106,8 @@ final class Declarations {
     private Outcome applyDeclarations() {
         try {
             server.installation.beginDelay(server.settings);
-            if (server.installation.isStandby() && !server.installation.waitsFor().equals(Configuration.NOBODY)) {
+            if (server.installation.isStandby()
+                    && !server.installation.waitsFor().equals(Configuration.NOBODY)) {
                 // Now, so that no promotion has to wait for it.
                 server.installation.checkpointer().request(server::newConnection);
             }
@@ -151,7 +153,8 @@ final class Declarations {
         var made = contents;
         return made == null
                 ? DriftReport.unknown("roles and databases are being applied")
-                : new Drift(server::insideOf, server.settings, made.shortfalls()).by(Deadline.in(patience, server.waiting.ticker()), drops);
+                : new Drift(server::insideOf, server.settings, made.shortfalls())
+                        .by(Deadline.in(patience, server.waiting.ticker()), drops);
     }
 
     Outcome reconfigure(ServerSettings fresh) {
@@ -185,7 +188,9 @@ final class Declarations {
     private void changeSuperuserPassword(ServerSettings fresh) {
         var statement = "ALTER ROLE " + Configuration.SUPERUSER + " PASSWORD "
                 + Quoting.literal(ScramVerifier.of(fresh.postgresPassword().value()));
-        var answer = server.working.ask(ManagedServer.ANSWER, connection -> Sql.acceptsWrites(connection) && ManagedServer.execute(connection, statement));
+        var answer = server.working.ask(
+                ManagedServer.ANSWER,
+                connection -> Sql.acceptsWrites(connection) && ManagedServer.execute(connection, statement));
         if (answer.toOptional().isEmpty() && server.postmaster.running().isPresent()) {
             LOG.warn("cannot change the superuser's password: {}", answer.problem());
         }

@@ -8,8 +8,8 @@ import io.matriarch.agent.postgres.internal.disk.DiskGuard;
 import io.matriarch.agent.postgres.internal.parameter.PendingParameters;
 import io.matriarch.agent.postgres.internal.rejoin.Comparison;
 import io.matriarch.agent.postgres.internal.rejoin.WalArchive;
-import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
 import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
 import io.matriarch.agent.postgres.internal.server.Durations;
 import io.matriarch.agent.postgres.internal.server.Postmaster;
 import io.matriarch.agent.postgres.internal.server.RecoveryProgress;
@@ -24,8 +24,8 @@ import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
 import io.matriarch.agent.postgres.internal.wal.OwnWal;
 import io.matriarch.agent.postgres.internal.wal.WalMark;
 import io.matriarch.protocol.agent.DriftReport;
-import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
@@ -118,14 +118,16 @@ public final class LocalPostgres implements PostgresServer {
                 wal,
                 () -> postmaster
                         .running()
-                        .flatMap(process ->
-                                server.working.ask(ManagedServer.ANSWER, new Look(pending)::at).toOptional()),
+                        .flatMap(process -> server.working
+                                .ask(ManagedServer.ANSWER, new Look(pending)::at)
+                                .toOptional()),
                 new RecoveryProgress(postmaster, server.processes, waiting),
                 new WalArchive(server.commands, new BackrestFiles(home)),
                 histories,
                 ticker);
         provisioning = new Provisioning(home, account, installation, inspection, comparison, clock);
-        rejoining = new Rejoining(home, files, installation, inspection, wal, comparison, server.rewind, waiting, clock);
+        rejoining =
+                new Rejoining(home, files, installation, inspection, wal, comparison, server.rewind, waiting, clock);
         upgrade = new LocalUpgrade(home, account, waiting, () -> {
             server.parameters.forgetVersion();
             wasReplaced();
@@ -191,8 +193,8 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome initialize(Consumer<Progress> progress) {
-        var outcome =
-                server.during(ServerState.INITIALIZING, programs -> provisioning.initialize(server.settings, programs, progress));
+        var outcome = server.during(
+                ServerState.INITIALIZING, programs -> provisioning.initialize(server.settings, programs, progress));
         if (outcome instanceof Outcome.Done) {
             declarations.catalog().built(server.settings);
         }
@@ -312,7 +314,8 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public Outcome promote(Duration patience) {
         declarations.beforePromotion();
-        return new Promoting(home.data(), server.files, installation, postmaster, server.processes, server.working, waiting)
+        return new Promoting(
+                        home.data(), server.files, installation, postmaster, server.processes, server.working, waiting)
                 .within(patience);
     }
 
@@ -335,7 +338,8 @@ public final class LocalPostgres implements PostgresServer {
         server.activity = ServerState.STOPPING;
         var deadline = waiting.deadline(patience);
         try {
-            var end = successor.flatMap(next -> new GivingWay(postmaster, server.processes, server.working, waiting).to(next));
+            var end = successor.flatMap(
+                    next -> new GivingWay(postmaster, server.processes, server.working, waiting).to(next));
             server.working.forget();
             if (end.isPresent()) {
                 wal.saw(end.get());
@@ -383,7 +387,9 @@ public final class LocalPostgres implements PostgresServer {
         try (var sql = server.newConnection()) {
             return switch (sql.ask(
                     CHECKPOINT,
-                    connection -> (!endsFile || !archives || ManagedServer.execute(connection, "SELECT pg_catalog.pg_switch_wal()"))
+                    connection -> (!endsFile
+                                    || !archives
+                                    || ManagedServer.execute(connection, "SELECT pg_catalog.pg_switch_wal()"))
                             && ManagedServer.execute(connection, "CHECKPOINT"))) {
                 case Sql.Answer.Value<Boolean> done -> new Outcome.Done();
                 case Sql.Answer.TimedOut<Boolean>() ->

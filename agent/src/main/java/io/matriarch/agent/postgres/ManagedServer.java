@@ -62,8 +62,7 @@ final class ManagedServer {
         rewind = new Rewind(commands, files, home.data());
         inspection = new DataInspection(home.data(), commands, rewind, this::programs);
         var check = new ParameterCheck(home.directory(), files, commands);
-        parameters = new DeclaredParameters(
-                home, files, check, new Libraries(working), this::programs);
+        parameters = new DeclaredParameters(home, files, check, new Libraries(working), this::programs);
         installation = new Installation(home, account, files, commands, parameters);
         processes = new ServerProcesses(home.data(), waiting);
         postmaster = new Postmaster(

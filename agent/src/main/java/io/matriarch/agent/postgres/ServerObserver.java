@@ -140,8 +140,10 @@ final class ServerObserver implements AutoCloseable {
     private void expireQuarantine() {
         if (quarantineDue.hasPassed()) {
             quarantineDue = server.waiting.deadline(Quarantine.AGE_STEP);
-            var retention =
-                    server.settings.cluster().value(NamedSetting.QUARANTINE_RETENTION).orElseThrow();
+            var retention = server.settings
+                    .cluster()
+                    .value(NamedSetting.QUARANTINE_RETENTION)
+                    .orElseThrow();
             Thread.startVirtualThread(() -> new Quarantine(server.home.quarantine(), server.files).age(retention));
         }
     }
@@ -158,7 +160,9 @@ final class ServerObserver implements AutoCloseable {
 
     private PostgresReport onItsDisks(PostgresReport report) {
         return report.with(disks.complete(report.supplies())
-                .on(DiskSpace.at(server.home.data()), DiskSpace.at(server.home.data().resolve("pg_wal"))));
+                .on(
+                        DiskSpace.at(server.home.data()),
+                        DiskSpace.at(server.home.data().resolve("pg_wal"))));
     }
 
     private PostgresReport observeEnded(Duration patience) {

@@ -8,6 +8,7 @@ import io.matriarch.lease.AddressRecord;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 import java.util.Objects;
@@ -273,6 +274,7 @@ public final class AddressKeeper implements AutoCloseable {
         Thread.ofVirtual()
                 .name("announce")
                 .start(() -> troubles.tell(
+                        Condition.Code.VIRTUAL_IP,
                         ANNOUNCEMENT,
                         address.announce()
                                 .map(why -> "cannot announce virtual IP %s on the network: %s"
@@ -282,7 +284,7 @@ public final class AddressKeeper implements AutoCloseable {
     /** A command that was cut short because this is being closed says nothing about the address. */
     private void complain(@SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<String> trouble) {
         if (!Thread.currentThread().isInterrupted()) {
-            troubles.tell(NAME, trouble);
+            troubles.tell(Condition.Code.VIRTUAL_IP, NAME, trouble);
         }
     }
 

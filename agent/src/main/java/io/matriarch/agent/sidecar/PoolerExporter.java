@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.rest.MetricsPort;
 import io.matriarch.agent.sidecar.internal.monitoring.PoolerTotals;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.runtime.Deadline;
@@ -49,10 +50,10 @@ public final class PoolerExporter implements AutoCloseable {
         poolers = around.pooler();
         if (wanted.isEmpty()) {
             port.close();
-            troubles.tell(NAME, Optional.empty());
+            troubles.tell(Condition.Code.MONITORING, NAME, Optional.empty());
         } else if (nextTry.hasPassed()) {
             var trouble = port.open(config.address(), wanted.get());
-            troubles.tell(NAME, trouble);
+            troubles.tell(Condition.Code.MONITORING, NAME, trouble);
             nextTry = waiting.deadline(trouble.isEmpty() ? Duration.ZERO : BETWEEN_TRIES);
         }
     }

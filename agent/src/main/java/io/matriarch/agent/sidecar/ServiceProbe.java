@@ -6,6 +6,7 @@ import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.ServiceSpec;
@@ -77,7 +78,7 @@ final class ServiceProbe {
                 try {
                     endLostClients(situation.get().config());
                     problem = round(situation.get());
-                    troubles.tell("the service probe", problem);
+                    troubles.tell(Condition.Code.SERVICE_FAILING, "the service probe", problem);
                 } catch (RuntimeException bug) {
                     LOG.error("the service probe has failed", bug);
                 }

@@ -12,6 +12,7 @@ import io.matriarch.agent.sidecar.internal.failover.Succession;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.host.MemberStatus;
 import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
@@ -95,7 +96,8 @@ public final class SidecarKeeper implements AutoCloseable {
     /** For an instance whose data directory can be anywhere. */
     public SidecarKeeper(Home home, OsAccount account, Waiting waiting, Troubles troubles) {
         this.directory = home.directory();
-        this.access = new AccessWatch(home, new ServerFiles(account), waiting.ticker(), troubles::tell, this::redirect);
+        this.access =
+                new AccessWatch(home, new ServerFiles(account), waiting.ticker(), troubles::report, this::redirect);
         this.account = account;
         this.waiting = waiting;
         this.troubles = troubles;
@@ -233,7 +235,10 @@ public final class SidecarKeeper implements AutoCloseable {
     private void direct(Situation next) {
         poolers = next.retired() ? List.of() : Pgbouncer.of(withDrain(next), detour.follow(next), access.current());
         var transactions = next.config().settings().around().pooler().filter(spec -> spec.mode() != PoolMode.SESSION);
-        troubles.tell("PgBouncer's version", transactions.flatMap(_ -> pooler).flatMap(PoolerVersion::advice));
+        troubles.tell(
+                Condition.Code.ADVICE,
+                "PgBouncer's version",
+                transactions.flatMap(_ -> pooler).flatMap(PoolerVersion::advice));
         var inputs = List.<Object>of(next.config(), next.leader(), next.retired(), haproxy, collectors);
         if (!inputs.equals(renderedFrom) && (next.retired() || othersWait.hasPassed())) {
             var quietFilter = haproxy.map(HaproxyVersion::takesFilter).orElse(true);

@@ -2,6 +2,7 @@ package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.sidecar.SidecarProcess.ProbeResult;
 import io.matriarch.agent.sidecar.Upkeep.Move;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -101,9 +102,10 @@ final class SidecarWorker implements Runnable {
                 if (!suspended) {
                     step();
                 }
-                troubles.tell(name, upkeep.trouble());
-                troubles.tell(
-                        "the configuration of " + name,
+                reportUpkeep();
+                report(
+                        "the configuration of ",
+                        Condition.Code.SIDECAR_FAILING,
                         process.notApplied().filter(_ -> upkeep.taken().isPresent()));
                 reportReplacedProgram();
                 reportSharedPort();
@@ -115,6 +117,18 @@ final class SidecarWorker implements Runnable {
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void reportUpkeep() {
+        var isMissing = upkeep.trouble().isPresent()
+                && upkeep.taken().isEmpty()
+                && wanted.filter(sidecar -> !SidecarProcess.isInstalled(sidecar))
+                        .isPresent();
+        report("", isMissing ? Condition.Code.SIDECAR_NOT_INSTALLED : Condition.Code.SIDECAR_FAILING, upkeep.trouble());
+    }
+
+    private void report(String aspect, Condition.Code code, Optional<String> message) {
+        troubles.report(aspect + name, message.map(text -> Condition.about(code, name, text)));
     }
 
     private long pauseNanos() {
@@ -138,7 +152,10 @@ final class SidecarWorker implements Runnable {
 
     private void reportSharedPort() {
         if (wishes.isEmpty() && portRound(ticker.nanos()) != portRound(portsCheckedNanos)) {
-            troubles.tell("the port of " + name, upkeep.taken().flatMap(ports::shared));
+            report(
+                    "the port of ",
+                    Condition.Code.SIDECAR_FAILING,
+                    upkeep.taken().flatMap(ports::shared));
             portsCheckedNanos = ticker.nanos();
         }
     }
@@ -146,8 +163,9 @@ final class SidecarWorker implements Runnable {
     private void reportReplacedProgram() {
         var wasReplaced = isReplaced;
         isReplaced = process.isProgramReplaced();
-        troubles.tell(
-                "the program of " + name,
+        report(
+                "the program of ",
+                Condition.Code.SIDECAR_OUTDATED,
                 Optional.of(
                                 "the running %s is no longer the installed one; `matriarch host maintain` restarts it, with --reboot if no other member can lead"
                                         .formatted(name))
@@ -193,7 +211,7 @@ final class SidecarWorker implements Runnable {
         var move = upkeep.next(wanted, alive, ticker.nanos());
         if (restartsIfReplaced.getAndSet(false) && process.isProgramReplaced()) {
             upkeep = upkeep.troubled(name + " restarts with its new program");
-            troubles.tell(name, upkeep.trouble());
+            reportUpkeep();
             move = Move.STOP;
         }
         try {

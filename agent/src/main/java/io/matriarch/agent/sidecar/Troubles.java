@@ -1,10 +1,12 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.internal.condition.Condition;
+import io.matriarch.protocol.internal.condition.OlderSentences;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,27 +17,47 @@ public final class Troubles {
 
     private static final Logger LOG = LoggerFactory.getLogger(Troubles.class);
 
-    private final Map<String, String> all = new TreeMap<>();
-    private Consumer<List<String>> ear = _ -> {};
+    private final Map<String, Condition> all = new TreeMap<>();
+    private Consumer<List<Condition>> listener = _ -> {};
 
-    /** {@code ear} hears all of it, now if there is any, and each time that anything changes. */
-    public synchronized void begin(Consumer<List<String>> ear) {
-        this.ear = ear;
+    /** {@code next} gets all conditions, now if there are any, and after each change. */
+    public synchronized void listen(Consumer<List<Condition>> next) {
+        listener = next;
         if (!all.isEmpty()) {
-            ear.accept(List.copyOf(all.values()));
+            listener.accept(List.copyOf(all.values()));
         }
     }
 
-    /** What is wrong with {@code name} now; empty when nothing is. */
-    public synchronized void tell(String name, Optional<String> trouble) {
+    /** The same for their sentences alone. */
+    public void begin(Consumer<List<String>> ear) {
+        listen(conditions ->
+                ear.accept(conditions.stream().map(Condition::trouble).toList()));
+    }
+
+    /** What is wrong with {@code name} now, without a code. */
+    public void tell(String name, Optional<String> trouble) {
+        report(name, trouble.map(OlderSentences::condition));
+    }
+
+    /** What is wrong with {@code subject} now; empty when nothing is. */
+    public void tell(Condition.Code code, String subject, Optional<String> message) {
+        report(subject, message.map(text -> Condition.about(code, subject, text)));
+    }
+
+    /** The same for a class that knows only subjects and messages. */
+    public BiConsumer<String, Optional<String>> of(Condition.Code code) {
+        return (subject, message) -> tell(code, subject, message);
+    }
+
+    /** Replaces the last condition of that name. */
+    public synchronized void report(String name, Optional<Condition> condition) {
         var before = Optional.ofNullable(all.get(name));
-        trouble.ifPresentOrElse(what -> all.put(name, what), () -> all.remove(name));
-        if (!before.equals(trouble)) {
-            trouble.ifPresentOrElse(
-                    what -> LOG.atLevel(what.startsWith(AgentReport.ADVICE) ? Level.INFO : Level.WARN)
-                            .log("{}", what),
+        condition.ifPresentOrElse(now -> all.put(name, now), () -> all.remove(name));
+        if (!before.equals(condition)) {
+            condition.ifPresentOrElse(
+                    now -> LOG.atLevel(now.isFault() ? Level.WARN : Level.INFO).log("{}", now.trouble()),
                     () -> LOG.info("{} is healthy again", name));
-            ear.accept(List.copyOf(all.values()));
+            listener.accept(List.copyOf(all.values()));
         }
     }
 }

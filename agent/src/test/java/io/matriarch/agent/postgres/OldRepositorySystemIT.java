@@ -1,16 +1,15 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.protocol.internal.backup.Catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.internal.backup.BackrestFiles;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
-import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -19,6 +19,7 @@ import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import java.io.IOException;
 import java.io.NotSerializableException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -77,7 +78,7 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                         case ClusterActor.Execute m ->
                             json.createObjectNode()
                                     .put("replyTo", refs.toSerializationFormat(m.replyTo()))
-                                    .set("command", json.valueToTree(new Wrapped(m.command(), m.by())));
+                                    .set("command", json.valueToTree(new Wrapped(m.command(), m.by(), m.notAfter())));
                         case ClusterActor.GetView m ->
                             json.createObjectNode().put("replyTo", refs.toSerializationFormat(m.replyTo()));
                         case ClusterActor.FindDrift m ->
@@ -104,7 +105,7 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                 case EXECUTE -> {
                     var tree = json.readTree(bytes);
                     var wrapped = json.treeToValue(tree.get("command"), Wrapped.class);
-                    yield new ClusterActor.Execute(wrapped.command(), wrapped.by(), replyTo(tree));
+                    yield new ClusterActor.Execute(wrapped.command(), wrapped.by(), replyTo(tree), wrapped.notAfter());
                 }
                 case GET_VIEW -> new ClusterActor.GetView(replyTo(json.readTree(bytes)));
                 case FIND_DRIFT -> {
@@ -144,5 +145,5 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
     }
 
     /** A command behind its sealed type, so that Jackson writes which one it is. */
-    record Wrapped(ClusterCommand command, Optional<Attribution> by) {}
+    record Wrapped(ClusterCommand command, Optional<Attribution> by, Optional<Instant> notAfter) {}
 }

@@ -6,6 +6,6 @@ import java.util.concurrent.TimeoutException;
 public final class ClusterUnavailableException extends TimeoutException {
 
     ClusterUnavailableException(String cluster) {
-        super("no orchestrator is running cluster %s at the moment; the command was not executed".formatted(cluster));
+        super("no orchestrator has responded for cluster %s in time; the command was not executed".formatted(cluster));
     }
 }

@@ -22,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Requests to cluster actors that may be moving to another orchestrator. A request is sent again only for a known reason, never because
@@ -45,8 +47,8 @@ final class EntityRequests {
     private final Ticker ticker;
     private final Set<Request<?>> openReads = ConcurrentHashMap.newKeySet();
 
-    /** A command and its caller. */
-    record Order(ClusterCommand command, Optional<Attribution> by) {}
+    /** A command, its caller, and how long that caller still waits. */
+    record Order(ClusterCommand command, Optional<Attribution> by, Optional<Supplier<Duration>> left) {}
 
     private EntityRequests(ActorSystem<?> system, Ticker ticker) {
         this.system = system;
@@ -70,31 +72,45 @@ final class EntityRequests {
     }
 
     CompletionStage<ClusterView> view(EntityRef<ClusterActor.Message> entity) {
-        var request = new Request<>(
-                entity, ClusterView.class, ClusterActor.GetView::new, hasOtherMembers() ? TAKEOVER_TIMEOUT : TIMEOUT);
+        return view(entity, hasOtherMembers() ? TAKEOVER_TIMEOUT : TIMEOUT);
+    }
+
+    private CompletionStage<ClusterView> view(EntityRef<ClusterActor.Message> entity, Duration timeout) {
+        var request = new Request<>(entity, ClusterView.class, ClusterActor.GetView::new, timeout);
         openReads.add(request);
         request.send();
         return request.reply.whenComplete((_, _) -> openReads.remove(request));
     }
 
-    /** A command sent to a lost orchestrator would have an unknown outcome, so the actor has to respond to a read first. */
+    /**
+     * The actor has to respond to a read first, because a command sent to a lost orchestrator would have an unknown outcome. The response
+     * has the time by the actor's clock, so the command's deadline holds whatever the clocks of two orchestrators say.
+     */
     CompletionStage<CommandAnswer> execute(EntityRef<ClusterActor.Message> entity, Order order) {
-        if (!hasOtherMembers()) {
-            return send(entity, order);
-        }
-        return view(entity)
-                .handle((_, failure) -> failure == null)
-                .thenCompose(responds -> responds
-                        ? send(entity, order)
-                        : CompletableFuture.failedStage(new ClusterUnavailableException(entity.getEntityId())));
+        var timeout = order.command().withoutOptions() instanceof ClusterCommand.Apply && !hasOtherMembers()
+                ? APPLY_TIMEOUT
+                : TIMEOUT;
+
+        UnaryOperator<Duration> limited = wanted -> order.left()
+                .map(Supplier::get)
+                .filter(left -> left.compareTo(wanted) < 0)
+                .orElse(wanted);
+        return view(entity, limited.apply(hasOtherMembers() ? TAKEOVER_TIMEOUT : timeout))
+                .handle((view, failure) -> failure == null
+                        ? send(entity, order, view, limited.apply(timeout))
+                        : CompletableFuture.<CommandAnswer>failedStage(
+                                new ClusterUnavailableException(entity.getEntityId())))
+                .thenCompose(answer -> answer);
     }
 
-    private CompletionStage<CommandAnswer> send(EntityRef<ClusterActor.Message> entity, Order order) {
-        var timeout = order.command() instanceof ClusterCommand.Apply && !hasOtherMembers() ? APPLY_TIMEOUT : TIMEOUT;
+    /** The actor's clock may be a tenth slow while it follows the wall clock, so the command expires before its time-out. */
+    private CompletionStage<CommandAnswer> send(
+            EntityRef<ClusterActor.Message> entity, Order order, ClusterView view, Duration timeout) {
+        var notAfter = view.live().map(live -> live.at().plusMillis(timeout.toMillis() * 9 / 10));
         var request = new Request<>(
                 entity,
                 CommandAnswer.class,
-                replyTo -> new ClusterActor.Execute(order.command(), order.by(), replyTo),
+                replyTo -> new ClusterActor.Execute(order.command(), order.by(), replyTo, notAfter),
                 timeout);
         request.send();
         return request.reply;

@@ -100,16 +100,23 @@ public final class ShardedClusters implements ClusterGateway {
 
     @Override
     public CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command) {
-        return execute(cluster, new EntityRequests.Order(command, Optional.empty()));
+        return execute(cluster, new EntityRequests.Order(command, Optional.empty(), Optional.empty()));
     }
 
     @Override
     public CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command, Attribution by) {
-        return execute(cluster, new EntityRequests.Order(command, Optional.of(by)));
+        return execute(cluster, new EntityRequests.Order(command, Optional.of(by), Optional.empty()));
+    }
+
+    @Override
+    public CompletionStage<CommandAnswer> execute(
+            ClusterName cluster, ClusterCommand command, Attribution by, Supplier<Duration> left) {
+        return execute(cluster, new EntityRequests.Order(command, Optional.of(by), Optional.of(left)));
     }
 
     private CompletionStage<CommandAnswer> execute(ClusterName cluster, EntityRequests.Order order) {
-        if (order.command() instanceof ClusterCommand.Apply || order.command() instanceof ClusterCommand.Adopt) {
+        var command = order.command().withoutOptions();
+        if (command instanceof ClusterCommand.Apply || command instanceof ClusterCommand.Adopt) {
             return ask(cluster, order);
         }
         return known().thenCompose(names -> names.contains(cluster)

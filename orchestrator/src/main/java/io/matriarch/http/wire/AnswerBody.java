@@ -4,7 +4,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.explain.internal.discard.DestructionBody;
+import io.matriarch.explain.internal.plan.PlanBody;
+import io.matriarch.explain.internal.plan.Planned;
 import io.matriarch.http.wire.internal.EventFields;
 import io.matriarch.persistence.serialization.AttributedEvent;
 import io.matriarch.protocol.access.Attribution;
@@ -15,6 +18,7 @@ import io.matriarch.protocol.internal.schema.Schema;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The result of an accepted command.
@@ -24,6 +28,7 @@ import java.util.function.UnaryOperator;
  * @param events events that the command added to the journal
  * @param warning present if etcd does not have a pause yet, so that agents may still fail over by themselves
  * @param destroys only in a dry run: what the command would delete, overwrite or give up; empty if nothing
+ * @param plans what the command does, for each cluster or host
  */
 @Schema("Answer")
 public record AnswerBody(
@@ -31,7 +36,19 @@ public record AnswerBody(
         @Range(min = 0) long sequence,
         @Is(EventFields.class) List<JsonNode> events,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> warning,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<PlanBody>> plans)
+        implements Planned {
+
+    /** Without plans. */
+    public AnswerBody(
+            Optional<String> operation,
+            long sequence,
+            List<JsonNode> events,
+            Optional<String> warning,
+            Optional<List<DestructionBody>> destroys) {
+        this(operation, sequence, events, warning, destroys, Optional.empty());
+    }
 
     public AnswerBody {
         events = List.copyOf(events);
@@ -44,7 +61,12 @@ public record AnswerBody(
 
     /** The same as the answer to a dry run. */
     public AnswerBody destroying(List<DestructionBody> all) {
-        return new AnswerBody(operation, sequence, events, warning, Optional.of(all));
+        return new AnswerBody(operation, sequence, events, warning, Optional.of(all), plans);
+    }
+
+    /** The same with those plans. */
+    public AnswerBody planning(Stream<Plan> all) {
+        return new AnswerBody(operation, sequence, events, warning, destroys, PlanBody.all(all));
     }
 
     /** Without a warning. */

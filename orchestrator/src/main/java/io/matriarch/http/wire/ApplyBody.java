@@ -2,6 +2,8 @@ package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.explain.internal.discard.DestructionBody;
+import io.matriarch.explain.internal.plan.PlanBody;
+import io.matriarch.explain.internal.plan.Planned;
 import io.matriarch.inventory.InventoryNotice;
 import io.matriarch.inventory.PlanStep;
 import io.matriarch.protocol.id.ClusterName;
@@ -25,6 +27,7 @@ import java.util.Optional;
  * @param clusters every cluster of the file; with {@code answer} unless this is a dry run or another part has the cluster
  * @param continueAfter present if clusters remain to be applied: repeat the request with this as {@code after}
  * @param destroys what the command deletes, overwrites or gives up; empty if nothing
+ * @param plans what the command does, for each cluster or host
  */
 @Schema("ApplyAnswer")
 public record ApplyBody(
@@ -35,7 +38,22 @@ public record ApplyBody(
         List<Notice> notices,
         List<Cluster> clusters,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> continueAfter,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<PlanBody>> plans)
+        implements Planned {
+
+    /** Without plans. */
+    public ApplyBody(
+            String file,
+            boolean dryRun,
+            boolean changes,
+            List<Step> steps,
+            List<Notice> notices,
+            List<Cluster> clusters,
+            Optional<String> continueAfter,
+            Optional<List<DestructionBody>> destroys) {
+        this(file, dryRun, changes, steps, notices, clusters, continueAfter, destroys, Optional.empty());
+    }
 
     /** The kind of a step that repairs what was changed by hand. */
     public static final String REPAIR = "repair";
@@ -77,7 +95,15 @@ public record ApplyBody(
                 .filter(cluster -> cluster.answer().isPresent())
                 .forEach(cluster -> all.put(cluster.name(), cluster));
         return new ApplyBody(
-                file, dryRun, changes, steps, notices, List.copyOf(all.values()), next.continueAfter(), destroys);
+                file,
+                dryRun,
+                changes,
+                steps,
+                notices,
+                List.copyOf(all.values()),
+                next.continueAfter(),
+                destroys,
+                plans);
     }
 
     /** The sentences of what was changed by hand, and is or would be repaired. */

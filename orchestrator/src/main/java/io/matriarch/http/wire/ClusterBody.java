@@ -62,7 +62,13 @@ public record ClusterBody(
                         .map(standstill ->
                                 new StandstillBody(standstill.code(), standstill.sentence(), standstill.since())),
                 operations(state),
-                view.rows().stream().map(RowBody::of).toList(),
+                view.rows().stream()
+                        .map(row -> RowBody.of(
+                                row,
+                                view.live()
+                                        .map(live -> live.conditionsOf(row.instance()))
+                                        .orElse(List.of())))
+                        .toList(),
                 ContentsBody.of(view));
     }
 

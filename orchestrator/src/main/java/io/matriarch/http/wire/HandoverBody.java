@@ -2,6 +2,8 @@ package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.explain.internal.discard.DestructionBody;
+import io.matriarch.explain.internal.plan.PlanBody;
+import io.matriarch.explain.internal.plan.Planned;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Schema;
@@ -16,6 +18,7 @@ import java.util.Optional;
  * @param notes what behaves differently afterwards
  * @param answer absent in a dry run
  * @param destroys what the command deletes, overwrites or gives up; empty if nothing
+ * @param plans what the command does, for each cluster or host
  */
 @Schema("Handover")
 public record HandoverBody(
@@ -25,7 +28,21 @@ public record HandoverBody(
         List<String> steps,
         List<String> notes,
         Optional<AnswerBody> answer,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<PlanBody>> plans)
+        implements Planned {
+
+    /** Without plans. */
+    public HandoverBody(
+            String cluster,
+            boolean dryRun,
+            List<String> members,
+            List<String> steps,
+            List<String> notes,
+            Optional<AnswerBody> answer,
+            Optional<List<DestructionBody>> destroys) {
+        this(cluster, dryRun, members, steps, notes, answer, destroys, Optional.empty());
+    }
 
     /** Without a statement of what it destroys. */
     public HandoverBody(

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param instance request path
  * @param code stable, machine-readable error code
  * @param errors all validation errors in the input
+ * @param condition with {@code not-ready}, a cause that can be waited out: {@code slots-not-ready} or {@code other-site-writable}
  * @see <a href="https://www.rfc-editor.org/rfc/rfc9457">RFC 9457</a>
  */
 @Schema("Problem")
@@ -27,12 +28,29 @@ public record Problem(
         String detail,
         String instance,
         String code,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Violation> errors) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Violation> errors,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> condition) {
 
     public static final String MEDIA_TYPE = "application/problem+json";
 
     public Problem {
         errors = List.copyOf(errors);
+    }
+
+    /** Without a condition. */
+    public Problem(
+            String type,
+            String title,
+            int status,
+            String detail,
+            String instance,
+            String code,
+            List<Violation> errors) {
+        this(type, title, status, detail, instance, code, errors, Optional.empty());
+    }
+
+    public Problem with(Optional<String> cause) {
+        return new Problem(type, title, status, detail, instance, code, errors, cause);
     }
 
     /**

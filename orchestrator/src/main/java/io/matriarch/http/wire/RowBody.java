@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.OneOf;
 import io.matriarch.protocol.internal.schema.Range;
@@ -13,6 +14,7 @@ import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.protocol.spec.ServerVersion;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * Current state of an instance.
@@ -28,6 +30,7 @@ import java.util.Optional;
  * @param advice persistent limitations of the host, each with its remedy
  * @param version version of the running server, such as {@code 17.9}
  * @param installedVersion version that it would run after a restart
+ * @param conditions what its agent reports, if that is reachable
  */
 @Schema("Row")
 public record RowBody(
@@ -45,7 +48,50 @@ public record RowBody(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> version,
 
         @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("installed_version")
-        Optional<String> installedVersion) {
+        Optional<String> installedVersion,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ConditionBody> conditions) {
+
+    /**
+     * Something that an agent reports about its host.
+     *
+     * @param code a stable word; later releases may add others
+     * @param values what the message is about, by name
+     */
+    @Schema("Condition")
+    public record ConditionBody(String code, SortedMap<String, String> values, String message) {}
+
+    /** Without conditions. */
+    public RowBody(
+            String cluster,
+            String instance,
+            String host,
+            int port,
+            String role,
+            String state,
+            Optional<Integer> timeline,
+            Optional<Long> lagBytes,
+            long epoch,
+            Optional<String> note,
+            Optional<List<String>> advice,
+            Optional<String> version,
+            Optional<String> installedVersion) {
+        this(
+                cluster,
+                instance,
+                host,
+                port,
+                role,
+                state,
+                timeline,
+                lagBytes,
+                epoch,
+                note,
+                advice,
+                version,
+                installedVersion,
+                List.of());
+    }
 
     /** Without versions. */
     public RowBody(
@@ -92,6 +138,10 @@ public record RowBody(
     }
 
     public static RowBody of(ClusterView.Row row) {
+        return of(row, List.of());
+    }
+
+    static RowBody of(ClusterView.Row row, List<Condition> conditions) {
         return new RowBody(
                 row.instance().cluster().value(),
                 row.instance().value(),
@@ -105,7 +155,10 @@ public record RowBody(
                 row.note(),
                 Optional.of(row.advice()).filter(some -> !some.isEmpty()),
                 row.version().map(ServerVersion::toString),
-                row.installedVersion().map(ServerVersion::toString));
+                row.installedVersion().map(ServerVersion::toString),
+                conditions.stream()
+                        .map(one -> new ConditionBody(one.code(), one.values(), one.message()))
+                        .toList());
     }
 
     /** Whether nothing is left to be done for it: a leader runs, a replica streams and has caught up, or is late because it is to be. */

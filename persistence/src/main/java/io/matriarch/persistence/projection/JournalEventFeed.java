@@ -1,11 +1,5 @@
 package io.matriarch.persistence.projection;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.time.Duration;
-import io.matriarch.persistence.journal.internal.IndexedJournalDao;
-import io.matriarch.persistence.journal.SharedDatabase;
-
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.japi.Pair;
@@ -17,10 +11,15 @@ import akka.persistence.query.PersistenceQuery;
 import akka.stream.javadsl.Source;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.journal.PersistenceIds;
+import io.matriarch.persistence.journal.SharedDatabase;
+import io.matriarch.persistence.journal.internal.IndexedJournalDao;
 import io.matriarch.persistence.serialization.AttributedEvent;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import scala.jdk.javaapi.FutureConverters;
 
 /** The feed from the journal of an actor system, whoever of several orchestrators writes it. Polls four times a second. */

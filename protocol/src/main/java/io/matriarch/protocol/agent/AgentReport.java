@@ -5,6 +5,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.site.SiteReport;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import java.util.Optional;
  * @param storage damaged WAL, rewinds and clones; absent if there are none
  * @param clients only in the reports to an orchestrator, and absent from 0.3.0
  * @param onlyMember true while the primary may run without a write deadline because it knows of no other member; absent otherwise
+ * @param conditions the {@code troubles} with their codes; absent if there are none, and from 0.4.0. Read them with {@link Condition#in}
  */
 public record AgentReport(
         long sequence,
@@ -56,7 +58,8 @@ public record AgentReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<StorageReport> storage,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteReport> site,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ClientsReport> clients,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> onlyMember) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> onlyMember,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Condition>> conditions) {
 
     /** Of an instance that does not count on being the only member. */
     public AgentReport(
@@ -101,6 +104,7 @@ public record AgentReport(
                 storage,
                 site,
                 clients,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -310,7 +314,8 @@ public record AgentReport(
                 storage,
                 site,
                 seen,
-                onlyMember);
+                onlyMember,
+                conditions);
     }
 
     /** What a server suffers from that runs and answers. */
@@ -457,6 +462,7 @@ public record AgentReport(
                 && pledged.equals(other.pledged)
                 && ailment.equals(other.ailment)
                 && troubles.equals(other.troubles)
+                && conditions.equals(other.conditions)
                 && appeal.equals(other.appeal)
                 && archive.equals(other.archive)
                 && probe.equals(other.probe)

@@ -1,8 +1,7 @@
 package io.matriarch.protocol.agent;
 
-import io.matriarch.protocol.internal.condition.OlderSentences;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.internal.condition.OlderSentences;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ServerVersion;
 import java.util.ArrayList;
@@ -55,7 +54,19 @@ public record ParameterReport(
             Optional<SlotReport> slots,
             Optional<TlsReport> tls,
             Optional<ServerVersion> installed) {
-        this(declared, pending, held, refused, substitute, missing, contents, altered, slots, tls, installed, Optional.empty());
+        this(
+                declared,
+                pending,
+                held,
+                refused,
+                substitute,
+                missing,
+                contents,
+                altered,
+                slots,
+                tls,
+                installed,
+                Optional.empty());
     }
 
     /** Without the installed version. */

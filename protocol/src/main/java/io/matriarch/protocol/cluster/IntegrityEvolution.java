@@ -1,7 +1,5 @@
 package io.matriarch.protocol.cluster;
 
-import io.matriarch.protocol.internal.condition.OlderSentences;
-
 import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BranchOpened;
 import io.matriarch.protocol.event.FailoverAbandoned;
@@ -13,8 +11,8 @@ import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.internal.ClosedPrimary;
 import io.matriarch.protocol.internal.IntegrityState;
+import io.matriarch.protocol.internal.condition.OlderSentences;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.Restoration;
 import java.util.Collection;
@@ -88,13 +86,12 @@ final class IntegrityEvolution {
     }
 
     static ClusterState on(ClusterState state, SwitchoverStarted e) {
-        boolean isClosed = e.closedPrimary().orElseGet(() -> OlderSentences.closedPrimary(e.reason().orElse("")));
+        boolean isClosed = e.closedPrimary()
+                .orElseGet(() -> OlderSentences.closedPrimary(e.reason().orElse("")));
         return change(
                 state,
                 List.of(e.from()),
-                known -> known.pageDamage().isPresent() || isClosed
-                        ? known.withSwitchoverAt(e.at())
-                        : known);
+                known -> known.pageDamage().isPresent() || isClosed ? known.withSwitchoverAt(e.at()) : known);
     }
 
     static ClusterState on(ClusterState state, InstanceJoined e) {

@@ -69,7 +69,21 @@ public record MajorUpgrade(
             Optional<Lsn> endOfWal,
             Optional<UpgradedData> upgraded,
             Optional<String> failure) {
-        this(id, operation, plan, phase, since, oldSystem, pooler, held, orders, results, endOfWal, upgraded, failure, Optional.empty());
+        this(
+                id,
+                operation,
+                plan,
+                phase,
+                since,
+                oldSystem,
+                pooler,
+                held,
+                orders,
+                results,
+                endOfWal,
+                upgraded,
+                failure,
+                Optional.empty());
     }
 
     /** Whether a major upgrade has taken that cluster offline. */

@@ -1,7 +1,5 @@
 package io.matriarch.protocol.cluster;
 
-import java.util.stream.Collectors;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.event.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutStarted;
@@ -13,6 +11,7 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Parameters that are being brought to all instances, one after the other.
@@ -64,7 +63,8 @@ public record Rollout(
     /** The event that ends it early. Its reason also says what is left. */
     public RolloutAbandoned abandoned(String reason, Instant at) {
         var restarted = turns.entrySet().stream()
-                .filter(turn -> turn.getValue().failure().isEmpty() || turn.getValue().times() > 1)
+                .filter(turn ->
+                        turn.getValue().failure().isEmpty() || turn.getValue().times() > 1)
                 .map(turn -> turn.getKey().value())
                 .collect(Collectors.joining(", "));
         var left = (turns.isEmpty() ? "; it has restarted no member" : "")

@@ -13,6 +13,7 @@ import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** What somebody asks of one cluster. */
@@ -46,12 +47,18 @@ public sealed interface ClusterCommand {
             case Host c -> c.request() instanceof HostRequest.Promote ? "switchover" : "host";
             case Abort c -> "abort";
             case WithoutTermination c -> c.command().word();
+            case WithOptions c -> c.command().word();
         };
     }
 
     /** Whether the cluster is to answer with the events that it would record, and to record nothing. */
     default boolean dryRun() {
         return false;
+    }
+
+    /** The command without any {@link WithOptions} around it. */
+    default ClusterCommand withoutOptions() {
+        return this instanceof WithOptions options ? options.command() : this;
     }
 
     /**
@@ -188,4 +195,19 @@ public sealed interface ClusterCommand {
 
     /** Drain, maintain or replace the host of an instance. */
     record Host(InstanceId instance, HostRequest request, boolean dryRun) implements ClusterCommand {}
+
+    /**
+     * The same as {@code command}, with the options that every command has. It is always the outermost.
+     *
+     * @param onlyPlan the cluster answers with the plan, and records nothing
+     * @param force accepts that commits wait because their last synchronous standby is taken away
+     * @param agreed the ids of the harms that the caller was shown; if present, a plan with any other is refused
+     */
+    record WithOptions(ClusterCommand command, boolean onlyPlan, boolean force, Optional<List<String>> agreed)
+            implements ClusterCommand {
+        @Override
+        public boolean dryRun() {
+            return onlyPlan || command.dryRun();
+        }
+    }
 }

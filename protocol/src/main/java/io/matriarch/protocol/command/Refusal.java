@@ -4,6 +4,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import java.util.List;
+import java.util.Optional;
 
 /** Why a command is not carried out. Nothing has changed. */
 public sealed interface Refusal {
@@ -23,6 +24,7 @@ public sealed interface Refusal {
             case Unfenced r -> "old-leader-not-fenced";
             case Contradiction r -> "contradicts-cluster";
             case Guarded r -> "data-guarded";
+            case PlanChanged r -> "plan-changed";
         };
     }
 
@@ -35,6 +37,7 @@ public sealed interface Refusal {
             case LeadsTheCluster r -> true;
             case Unfenced r -> true;
             case Guarded r -> true;
+            case PlanChanged r -> false;
             case NoSuchCluster r -> false;
             case NoSuchInstance r -> false;
             case AlreadyDeclared r -> false;
@@ -60,8 +63,16 @@ public sealed interface Refusal {
             case Unfenced r -> "%s may still accept writes: %s".formatted(r.leader(), r.why());
             case Contradiction r -> String.join("; ", r.reasons());
             case Guarded r ->
-                "pg_safeguard protects the data of %s: apply the inventory with pg_safeguard: false first, or omit --delete-data"
-                        .formatted(r.cluster());
+                r.dropped()
+                        .map(what ->
+                                "pg_safeguard refuses to drop %s of %s: set pg_safeguard: false, or take state: absent out"
+                                        .formatted(what, r.cluster()))
+                        .orElse(
+                                "pg_safeguard protects the data of %s: apply the inventory with pg_safeguard: false first, or omit --delete-data"
+                                        .formatted(r.cluster()));
+            case PlanChanged r ->
+                "the plan has become worse since it was shown, so nothing was done: %s; run the command again"
+                        .formatted(String.join("; ", r.harms()));
         };
     }
 
@@ -74,8 +85,23 @@ public sealed interface Refusal {
     /** The instance is there already. */
     record AlreadyDeclared(InstanceId instance) implements Refusal {}
 
-    /** The cluster has no leader, or is being built or let go. */
-    record NotReady(ClusterName cluster, String what) implements Refusal {}
+    /**
+     * The cluster cannot take the command now.
+     *
+     * @param condition a code for the causes that a caller may want to wait out
+     */
+    record NotReady(ClusterName cluster, String what, Optional<String> condition) implements Refusal {
+        /** The candidate of a switchover lacks a replication slot. */
+        public static final String SLOTS_NOT_READY = "slots-not-ready";
+
+        /** The other site is not known to have stopped its writes. */
+        public static final String OTHER_SITE_WRITABLE = "other-site-writable";
+
+        /** Without a code. */
+        public NotReady(ClusterName cluster, String what) {
+            this(cluster, what, Optional.empty());
+        }
+    }
 
     /** Something else is being done to the same thing. */
     record Busy(String what, OperationId operation) implements Refusal {}
@@ -106,6 +132,22 @@ public sealed interface Refusal {
         }
     }
 
-    /** No command deletes the data of this cluster. */
-    record Guarded(ClusterName cluster) implements Refusal {}
+    /**
+     * {@code pg_safeguard} forbids it.
+     *
+     * @param dropped the databases and schemas that an {@code apply} would drop; absent for a removal
+     */
+    record Guarded(ClusterName cluster, Optional<String> dropped) implements Refusal {
+        /** Of a removal. */
+        public Guarded(ClusterName cluster) {
+            this(cluster, Optional.empty());
+        }
+    }
+
+    /** The command would now do these harms, to which its caller has not agreed. */
+    record PlanChanged(List<String> harms) implements Refusal {
+        public PlanChanged {
+            harms = List.copyOf(harms);
+        }
+    }
 }

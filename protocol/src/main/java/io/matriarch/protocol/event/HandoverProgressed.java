@@ -24,7 +24,11 @@ public record HandoverProgressed(
 
     /** With no problem, or any but a lost primary. */
     public HandoverProgressed(
-            OperationId operation, HandoverStep step, Optional<InstanceId> instance, Optional<String> problem, Instant at) {
+            OperationId operation,
+            HandoverStep step,
+            Optional<InstanceId> instance,
+            Optional<String> problem,
+            Instant at) {
         this(operation, step, instance, problem, at, Optional.empty());
     }
 }

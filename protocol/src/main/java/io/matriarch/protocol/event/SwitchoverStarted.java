@@ -59,12 +59,14 @@ public record SwitchoverStarted(
 
     @Override
     public SwitchoverStarted decidedOn(DecisionInputs recorded) {
-        return new SwitchoverStarted(operation, epoch, from, to, candidates, reason, Optional.of(recorded), at, closedPrimary);
+        return new SwitchoverStarted(
+                operation, epoch, from, to, candidates, reason, Optional.of(recorded), at, closedPrimary);
     }
 
     @Override
     public SwitchoverStarted withoutInputs() {
-        return new SwitchoverStarted(operation, epoch, from, to, candidates, reason, Optional.empty(), at, closedPrimary);
+        return new SwitchoverStarted(
+                operation, epoch, from, to, candidates, reason, Optional.empty(), at, closedPrimary);
     }
 
     /** Somebody asked for it. */
@@ -80,7 +82,8 @@ public record SwitchoverStarted(
 
     /** The same, and says why. */
     public SwitchoverStarted because(String why) {
-        return new SwitchoverStarted(operation, epoch, from, to, candidates, Optional.of(why), inputs, at, closedPrimary);
+        return new SwitchoverStarted(
+                operation, epoch, from, to, candidates, Optional.of(why), inputs, at, closedPrimary);
     }
 
     /** The same, away from a primary that accepts no new connections. */

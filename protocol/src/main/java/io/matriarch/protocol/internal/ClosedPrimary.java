@@ -1,13 +1,13 @@
 package io.matriarch.protocol.internal;
 
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.condition.Condition;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * A standby still streams from its primary, but can open no new connection to it. It travels as an entry of the report's {@code troubles}.
+ * A standby still streams from its primary, but can open no new connection to it. It travels as a {@link Condition}.
  *
  * @param reached the other members to which the standby can connect
  */
@@ -15,6 +15,11 @@ public record ClosedPrimary(InstanceId primary, List<InstanceId> reached) {
 
     /** In the reason of the switchover that follows. Journals have it, so it stays as it is. */
     public static final String REASON = "no standby can open a new connection to ";
+
+    /** The names of the condition's values. */
+    public static final String PRIMARY = "primary";
+
+    public static final String REACHED = "reached";
 
     private static final String FAILS = "cannot open a new connection to the primary ";
     private static final String REACHES = "; it can to ";
@@ -31,20 +36,20 @@ public record ClosedPrimary(InstanceId primary, List<InstanceId> reached) {
                         : reached.stream().map(InstanceId::value).collect(Collectors.joining(", ", REACHES, "")));
     }
 
-    /** What {@code text} says of that primary, if it ends with a {@link #sentence}. */
-    public static Optional<ClosedPrimary> in(String text, InstanceId primary) {
-        var subject = FAILS + primary;
-        if (text.endsWith(subject)) {
-            return Optional.of(new ClosedPrimary(primary, List.of()));
-        }
-        var at = text.indexOf(subject + REACHES);
-        return at < 0
-                ? Optional.empty()
-                : Optional.of(new ClosedPrimary(
+    public Condition condition() {
+        return Condition.of(Condition.Code.PRIMARY_CLOSED, sentence())
+                .with(PRIMARY, primary.value())
+                .with(REACHED, reached.stream().map(InstanceId::value).collect(Collectors.joining(", ")));
+    }
+
+    /** What {@code conditions} say of that primary. */
+    public static Optional<ClosedPrimary> in(List<Condition> conditions, InstanceId primary) {
+        return conditions.stream()
+                .filter(one -> one.is(Condition.Code.PRIMARY_CLOSED)
+                        && one.list(PRIMARY).contains(primary.value()))
+                .findFirst()
+                .map(one -> new ClosedPrimary(
                         primary,
-                        Stream.of(text.substring(at + subject.length() + REACHES.length())
-                                        .split(", ", -1))
-                                .map(InstanceId::parse)
-                                .toList()));
+                        one.list(REACHED).stream().map(InstanceId::parse).toList()));
     }
 }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * @param etcdEndpoints URLs of the inventory's group {@code etcd}; empty when the orchestrator's own are to be used
  * @param periphery what runs around PostgreSQL; absent in what was written before there was any of it
  * @param interior what holds inside the servers; absent in what was written before there was any of it
- * @param safeguard whether no command deletes its data ({@code pg_safeguard}); absent when nothing is declared about it
+ * @param safeguard whether {@code remove --delete-data} and the drop of a database or schema are refused ({@code pg_safeguard}); absent when nothing is declared about it
  * @param named the declared values of {@link NamedSetting}s by key; absent when there are none
  */
 public record ClusterSettings(

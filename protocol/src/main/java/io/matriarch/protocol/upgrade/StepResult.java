@@ -1,9 +1,8 @@
 package io.matriarch.protocol.upgrade;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.internal.condition.DataMismatch;
 import io.matriarch.protocol.internal.condition.OlderSentences;
-
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,7 +30,11 @@ public record StepResult(
 
     /** Any result but a mismatch. */
     public StepResult(
-            UpgradeStep step, Optional<String> failure, List<String> notes, List<String> lostSlots, Optional<UpgradedData> upgraded) {
+            UpgradeStep step,
+            Optional<String> failure,
+            List<String> notes,
+            List<String> lostSlots,
+            Optional<UpgradedData> upgraded) {
         this(step, failure, notes, lostSlots, upgraded, Optional.empty());
     }
 

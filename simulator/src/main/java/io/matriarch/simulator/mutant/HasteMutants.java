@@ -58,7 +58,7 @@ final class HasteMutants {
                         drawn("calm"),
                         Invariant.NO_OPERATION_STUCK,
                         callYields(
-                                "cluster.ClusterDecider#removeInstance",
+                                "cluster.internal.plan.Guards#safeguard",
                                 "protocol.spec.ClusterSettings#isGuarded",
                                 FALSE)));
     }

@@ -191,6 +191,7 @@ final class Phrases {
                     ClusterCommand.Rotate _,
                     ClusterCommand.Host _,
                     ClusterCommand.WithoutTermination _,
+                    ClusterCommand.WithOptions _,
                     ClusterCommand.Site _,
                     ClusterCommand.StartJob _,
                     ClusterCommand.Resume _ -> command.word();

@@ -6,6 +6,7 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ public final class AccessWatch {
     private final Home home;
     private final ServerFiles files;
     private final RoleCatalogReader reader;
-    private final BiConsumer<String, Optional<String>> conditions;
+    private final BiConsumer<String, Optional<Condition>> conditions;
     private final Runnable changed;
     private @Nullable HostAccess access;
     private volatile boolean wantsReadingSoon;
@@ -40,7 +41,7 @@ public final class AccessWatch {
             Home home,
             ServerFiles files,
             Ticker ticker,
-            BiConsumer<String, Optional<String>> conditions,
+            BiConsumer<String, Optional<Condition>> conditions,
             Runnable changed) {
         this.home = home;
         this.files = files;
@@ -104,23 +105,26 @@ public final class AccessWatch {
     private void failed(Exception failure) {
         conditions.accept(
                 READING,
-                Optional.of("PgBouncer may not follow changes of roles, such as a lock: "
-                        + String.valueOf(failure.getMessage())
-                                .lines()
-                                .findFirst()
-                                .orElse("")));
+                Optional.of(Condition.about(
+                        Condition.Code.POOLER_ACCESS,
+                        READING,
+                        "PgBouncer may not follow changes of roles, such as a lock: "
+                                + String.valueOf(failure.getMessage())
+                                        .lines()
+                                        .findFirst()
+                                        .orElse(""))));
     }
 
-    private static Optional<String> problem(AgentConfig config, HostAccess access) {
+    private static Optional<Condition> problem(AgentConfig config, HostAccess access) {
         var settings = config.settings();
         var ofPrimary = AccessRules.files(config, true, access.inherited());
         if (PoolerHba.isInForce(settings)) {
-            return PoolerHba.problem(ofPrimary);
+            return PoolerHba.problem(ofPrimary).map(why -> Condition.about(Condition.Code.POOLER_ACCESS, RULES, why));
         }
         var ofStandby = AccessRules.files(config, false, access.inherited());
         var lost = new TreeSet<>(LostAccess.of(ofPrimary, settings, access.catalog()));
         lost.addAll(LostAccess.of(ofStandby, settings, access.catalog()));
-        return Optional.of(LostAccess.CONDITION + LostAccess.list(lost)).filter(_ -> !lost.isEmpty());
+        return Optional.of(LostAccess.condition(lost)).filter(_ -> !lost.isEmpty());
     }
 
     private Optional<String> inherited() throws IOException {

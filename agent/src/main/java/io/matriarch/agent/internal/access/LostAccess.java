@@ -1,5 +1,6 @@
 package io.matriarch.agent.internal.access;
 
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,9 +12,8 @@ import java.util.stream.Stream;
 /** The roles that get past a rule while {@link PoolerHba} is not in force, and so lose access once it is. */
 public final class LostAccess {
 
-    /** Begins an agent's condition, after which the roles follow. The orchestrator recognizes it by that. */
-    public static final String CONDITION =
-            "PgBouncer admits logins that the access rules refuse, until the next apply: ";
+    /** The name of the condition's value. */
+    public static final String ROLES = "roles";
 
     private static final int MOST_NAMES = 50;
 
@@ -68,5 +68,12 @@ public final class LostAccess {
     public static String list(Collection<String> names) {
         var first = String.join(", ", names.stream().limit(MOST_NAMES).toList());
         return names.size() > MOST_NAMES ? "%s and %d more".formatted(first, names.size() - MOST_NAMES) : first;
+    }
+
+    public static Condition condition(Collection<String> roles) {
+        return Condition.of(
+                        Condition.Code.ACCESS_RULE_BYPASSED,
+                        "PgBouncer admits logins that the access rules refuse, until the next apply: " + list(roles))
+                .with(ROLES, list(roles));
     }
 }

@@ -59,6 +59,6 @@ public final class BackupCommand extends OperationCommand {
 
     @Override
     public AnswerBody begin(ServerClient server) {
-        return server.post(Paths.backups(cluster), new BackupRequest(Optional.of(type.name())), AnswerBody.class);
+        return post(server, Paths.backups(cluster), new BackupRequest(Optional.of(type.name())), AnswerBody.class);
     }
 }

@@ -5,9 +5,9 @@ import io.matriarch.cli.internal.client.ClientCommand;
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.shell.ExitCode;
+import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.cli.internal.shell.Table;
-import io.matriarch.cli.internal.status.ListCommand;
 import io.matriarch.http.wire.BackupBody;
 import io.matriarch.http.wire.internal.RecoveryBody;
 import io.matriarch.protocol.id.ClusterName;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -38,8 +39,8 @@ public final class BackupsCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     private @Nullable ClusterName cluster;
 
-    @Option(names = "--output", paramLabel = "table|json", description = "Output format (default: ${DEFAULT-VALUE}).")
-    private ListCommand.Output output = ListCommand.Output.table;
+    @Mixin
+    private final OutputOption output = new OutputOption();
 
     @Option(
             names = "--ranges",
@@ -55,7 +56,7 @@ public final class BackupsCommand extends ClientCommand {
     public int run(ServerClient server) {
         var name = Objects.requireNonNull(cluster);
         var path = Paths.cluster(name) + "/recovery";
-        if (output == ListCommand.Output.json) {
+        if (output.isJson()) {
             shell().say(server.get(ranges ? path : Paths.backups(name), JsonNode.class)
                     .toPrettyString());
             return ExitCode.DONE;

@@ -2,10 +2,7 @@ package io.matriarch.cli.internal.backup;
 
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.ServerClient;
-import io.matriarch.cli.internal.operation.MaintenanceOutput;
 import io.matriarch.cli.internal.operation.OperationCommand;
-import io.matriarch.cli.internal.shell.DestroysText;
-import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.RestoreRequest;
@@ -19,7 +16,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -129,15 +125,6 @@ public final class RestoreCommand extends OperationCommand {
                     "Instance to restore on; it becomes the primary (default: one that can read the backup, the primary first).")
     private @Nullable InstanceId instance;
 
-    @Option(
-            names = "--dry-run",
-            description =
-                    "Show host, backup, timeline, what would be destroyed and the expected time. Exits with 1 if the restore would be refused.")
-    private boolean dryRun;
-
-    @Mixin
-    private final OutputOption format = new OutputOption();
-
     public RestoreCommand(Shell shell) {
         super(shell);
     }
@@ -153,21 +140,12 @@ public final class RestoreCommand extends OperationCommand {
     }
 
     @Override
-    public Optional<MaintenanceOutput> output() {
-        return Optional.of(new MaintenanceOutput(shell(), cluster, format.isJson(), false, ""));
-    }
-
-    @Override
     public boolean previews(ServerClient server) {
-        if (dryRun) {
-            var plan = server.post(Paths.restore(cluster) + "/plan", request(), RestorePlanBody.class);
-            plan.warnings().forEach(warning -> shell().warn("matriarch: warning: " + warning));
-            format.show(shell(), plan, () -> {
-                lines(plan).forEach(shell()::say);
-                DestroysText.lines(plan.destroys()).forEach(shell()::say);
-            });
-        }
-        return dryRun;
+        var plan = server.post(Paths.restore(cluster) + "/plan", request(), RestorePlanBody.class);
+        plan.warnings().forEach(warning -> shell().warn("matriarch: warning: " + warning));
+        format().show(shell(), plan, () -> lines(plan).forEach(shell()::say));
+        show(plan);
+        return true;
     }
 
     private static List<String> lines(RestorePlanBody plan) {
@@ -184,7 +162,7 @@ public final class RestoreCommand extends OperationCommand {
 
     @Override
     public AnswerBody begin(ServerClient server) {
-        return server.post(Paths.restore(cluster), request(), AnswerBody.class);
+        return post(server, Paths.restore(cluster), request(), AnswerBody.class);
     }
 
     private RestoreRequest request() {

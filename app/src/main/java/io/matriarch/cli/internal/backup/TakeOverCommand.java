@@ -3,16 +3,13 @@ package io.matriarch.cli.internal.backup;
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.operation.OperationCommand;
-import io.matriarch.cli.internal.shell.DestroysText;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.NoBody;
 import io.matriarch.http.wire.internal.StanzaTakeoverPlanBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
-import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -32,11 +29,6 @@ public final class TakeOverCommand extends OperationCommand {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private ClusterName cluster;
 
-    @Option(
-            names = "--dry-run",
-            description = "Only show the age of the newest WAL in each repository, and the backups that would expire.")
-    private boolean dryRun;
-
     public TakeOverCommand(Shell shell) {
         super(shell);
     }
@@ -54,18 +46,19 @@ public final class TakeOverCommand extends OperationCommand {
     @Override
     public boolean previews(ServerClient server) {
         var plan = server.get(path() + "/plan", StanzaTakeoverPlanBody.class);
-        if (dryRun) {
-            shell().say("dry run: %s would take its repositories over; any other cluster would stop archiving there"
-                    .formatted(cluster));
-            plan.repositories().forEach(sentence -> shell().say("  " + sentence));
-        }
-        DestroysText.lines(Optional.of(plan.destroys())).forEach(shell()::say);
-        return dryRun;
+        format().show(
+                        shell(),
+                        plan,
+                        () -> shell().say(
+                                        "dry run: %s would take its repositories over; any other cluster would stop archiving there"
+                                                .formatted(cluster)));
+        show(plan);
+        return true;
     }
 
     @Override
     public AnswerBody begin(ServerClient server) {
-        return server.post(path(), new NoBody(), AnswerBody.class);
+        return post(server, path(), new NoBody(), AnswerBody.class);
     }
 
     private String path() {

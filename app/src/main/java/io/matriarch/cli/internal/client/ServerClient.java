@@ -18,6 +18,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -49,6 +50,7 @@ public final class ServerClient {
     private final Optional<String> token;
     private final ServerTrust trust;
     private Optional<String> reason = Optional.empty();
+    private Optional<String> agreed = Optional.empty();
 
     private ServerClient(List<URI> servers, Shell shell) {
         this.servers = servers;
@@ -91,6 +93,11 @@ public final class ServerClient {
     ServerClient withReason(String text) {
         reason = Optional.of(text);
         return this;
+    }
+
+    /** From now on the server refuses a command whose plan has any other harm. */
+    void agree(Collection<String> harms) {
+        agreed = Optional.of(harms.isEmpty() ? "none" : String.join(",", harms));
     }
 
     private String withReasonParameter(String path) {
@@ -169,6 +176,8 @@ public final class ServerClient {
                 base -> {
                     var connection = connection(base, method, path);
                     key.ifPresent(value -> connection.setRequestProperty("Idempotency-Key", value));
+                    agreed.filter(_ -> !method.equals("GET"))
+                            .ifPresent(ids -> connection.setRequestProperty("Agreed-Harms", ids));
                     if (body.length > 0) {
                         connection.setRequestProperty("Content-Type", "application/json");
                         connection.setDoOutput(true);
@@ -289,7 +298,7 @@ public final class ServerClient {
         return problem(body)
                 .map(problem -> problem.code().equals("server-not-ready")
                         ? CliFailure.unreachable("the server is not ready: " + problem.detail())
-                        : CliFailure.refused(problem.code(), sentence(problem)))
+                        : CliFailure.refused(problem.code(), problem.condition().orElse(""), sentence(problem)))
                 .orElseGet(() -> CliFailure.failed(
                         "unexpected response with HTTP status %d; check that MATRIARCH_URL points to a compatible Matriarch server"
                                 .formatted(status)));

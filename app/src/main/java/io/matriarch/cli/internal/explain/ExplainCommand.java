@@ -47,7 +47,7 @@ public final class ExplainCommand extends ClientCommand {
     private @Nullable Long event;
 
     @Option(
-            names = "--at",
+            names = {"--time", "--at"},
             paramLabel = "TIME",
             converter = Times.class,
             description = "The incident at or nearest to this ISO 8601 time, date or age, e.g. 2h.")

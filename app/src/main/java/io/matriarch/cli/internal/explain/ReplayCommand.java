@@ -43,7 +43,7 @@ public final class ReplayCommand extends ClientCommand {
     private ClusterName cluster;
 
     @Option(
-            names = "--at",
+            names = {"--time", "--at"},
             paramLabel = "SEQ|TIME",
             description = "Event sequence number or ISO 8601 time to replay to (default: now).")
     private @Nullable String at;

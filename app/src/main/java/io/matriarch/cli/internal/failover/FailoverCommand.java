@@ -13,7 +13,6 @@ import io.matriarch.protocol.id.InstanceId;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -45,9 +44,6 @@ public final class FailoverCommand extends OperationCommand {
                     "Promote even if replication lag exceeds pg_rpo. The old primary is still fenced first. While apply waits for a member that may have later data, go on without it.")
     private boolean force;
 
-    @Mixin
-    private final DryRun dryRun = new DryRun();
-
     public FailoverCommand(Shell shell) {
         super(shell);
     }
@@ -59,17 +55,18 @@ public final class FailoverCommand extends OperationCommand {
 
     @Override
     public boolean previews(ServerClient server) {
-        return dryRun.show(
-                shell(),
+        DryRun.show(
+                this,
                 server,
                 new Query(Paths.cluster(cluster) + "/preview/failover")
                         .with("candidate", candidate)
                         .with("force", force));
+        return true;
     }
 
     @Override
     public AnswerBody begin(ServerClient server) {
         var body = new FailoverRequest(Optional.ofNullable(candidate).map(InstanceId::value), Optional.of(force));
-        return server.post(Paths.cluster(cluster) + "/failover", body, AnswerBody.class);
+        return post(server, Paths.cluster(cluster) + "/failover", body, AnswerBody.class);
     }
 }

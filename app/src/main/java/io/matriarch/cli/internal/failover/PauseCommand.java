@@ -1,7 +1,7 @@
 package io.matriarch.cli.internal.failover;
 
-import io.matriarch.cli.internal.client.ChangeCommand;
 import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.operation.OperationStory;
 import io.matriarch.cli.internal.shell.ExitCode;
@@ -10,8 +10,8 @@ import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.ClusterBody;
 import io.matriarch.http.wire.PauseRequest;
 import io.matriarch.http.wire.RowBody;
-import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.condition.Condition;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         name = "pause",
         description = "Suspend automatic failover until resume.",
         footer = {"", "Examples:", "  matriarch pause pg-test", "  matriarch pause pg-test --hands-off"})
-public final class PauseCommand extends ChangeCommand {
+public final class PauseCommand extends PlannedCommand {
 
     private static final Duration CONFIRMATION = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(100);
@@ -43,24 +43,25 @@ public final class PauseCommand extends ChangeCommand {
 
     @Override
     public int run(ServerClient server) {
-        var answer = server.post(
+        var answer = post(
+                server,
                 Paths.cluster(cluster) + "/pause",
                 new PauseRequest(Optional.of(handsOff).filter(on -> on)),
                 AnswerBody.class);
-        var exitCode = new OperationStory(server, shell()).begin(answer);
-        answer.warning().ifPresent(warning -> shell().warn("matriarch: " + warning));
-        return handsOff ? awaitAgents(server) : exitCode;
+        OperationStory.tellAtOnce(this, server, cluster, answer);
+        return handsOff && !isDryRun() ? awaitAgents(server) : ExitCode.DONE;
     }
 
     private int awaitAgents(ServerClient server) {
         var deadline = shell().deadline(CONFIRMATION);
         while (true) {
             var missing = server.get(Paths.cluster(cluster), ClusterBody.class).rows().stream()
-                    .filter(row -> !row.note().orElse("").contains(AgentReport.HANDS_OFF))
+                    .filter(row -> row.conditions().stream()
+                            .noneMatch(one -> one.code().equals(Condition.Code.HANDS_OFF.word())))
                     .map(RowBody::instance)
                     .toList();
             if (missing.isEmpty()) {
-                shell().say("all agents have confirmed");
+                forText().say("all agents have confirmed");
                 return ExitCode.DONE;
             }
             if (shell().isPast(deadline)) {

@@ -9,6 +9,7 @@ import io.matriarch.http.wire.NoBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -26,6 +27,12 @@ public final class ReinitCommand extends OperationCommand {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private InstanceId instance;
 
+    @Option(
+            names = "--force",
+            description =
+                    "Go on although this is the last synchronous standby and another one is drained. Commits then wait.")
+    private boolean force;
+
     public ReinitCommand(Shell shell) {
         super(shell);
     }
@@ -37,6 +44,10 @@ public final class ReinitCommand extends OperationCommand {
 
     @Override
     public AnswerBody begin(ServerClient server) {
-        return server.post(Paths.instance(cluster, instance) + "/reinit", new NoBody(), AnswerBody.class);
+        return post(
+                server,
+                Paths.instance(cluster, instance) + "/reinit" + (force ? "?force=true" : ""),
+                new NoBody(),
+                AnswerBody.class);
     }
 }

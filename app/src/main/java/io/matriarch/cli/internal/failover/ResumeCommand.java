@@ -1,9 +1,10 @@
 package io.matriarch.cli.internal.failover;
 
-import io.matriarch.cli.internal.client.ChangeCommand;
 import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.operation.OperationStory;
+import io.matriarch.cli.internal.shell.ExitCode;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.NoBody;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Parameters;
         name = "resume",
         description = "Resume automatic failover after pause.",
         footer = {"", "Examples:", "  matriarch resume pg-test"})
-public final class ResumeCommand extends ChangeCommand {
+public final class ResumeCommand extends PlannedCommand {
 
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
@@ -27,7 +28,8 @@ public final class ResumeCommand extends ChangeCommand {
 
     @Override
     public int run(ServerClient server) {
-        var answer = server.post(Paths.cluster(cluster) + "/resume", new NoBody(), AnswerBody.class);
-        return new OperationStory(server, shell()).begin(answer);
+        var answer = post(server, Paths.cluster(cluster) + "/resume", new NoBody(), AnswerBody.class);
+        OperationStory.tellAtOnce(this, server, cluster, answer);
+        return ExitCode.DONE;
     }
 }

@@ -4,17 +4,15 @@ import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.Query;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.explain.DryRun;
-import io.matriarch.cli.internal.operation.MaintenanceOutput;
 import io.matriarch.cli.internal.operation.NoTerminate;
 import io.matriarch.cli.internal.operation.OperationCommand;
 import io.matriarch.cli.internal.operation.StartTime;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
-import io.matriarch.http.wire.ClusterBody;
 import io.matriarch.http.wire.ScheduledSwitchoverRequest;
 import io.matriarch.http.wire.SwitchoverRequest;
-import io.matriarch.protocol.agent.SlotReport;
+import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Duration;
@@ -60,9 +58,6 @@ public final class SwitchoverCommand extends OperationCommand {
     private boolean acceptDifferences;
 
     @Mixin
-    private final DryRun dryRun = new DryRun();
-
-    @Mixin
     private final StartTime start = new StartTime();
 
     @Mixin
@@ -79,59 +74,52 @@ public final class SwitchoverCommand extends OperationCommand {
 
     @Override
     public boolean previews(ServerClient server) {
-        if (acceptDifferences
-                && (candidate == null || dryRun.isWanted() || start.text().isPresent())) {
-            throw CliFailure.usage("--accept-differences needs --candidate, and goes with neither --at nor --dry-run");
+        if (acceptDifferences || start.text().isPresent()) {
+            return super.previews(server);
         }
-        if (start.text().isPresent()) {
-            if (dryRun.isWanted()) {
-                output().orElseThrow().plan(begin(server));
-            }
-            return dryRun.isWanted();
-        }
-        return dryRun.show(
-                shell(),
-                server,
-                new Query(Paths.cluster(cluster) + "/preview/switchover").with("candidate", candidate));
-    }
-
-    @Override
-    public Optional<MaintenanceOutput> output() {
-        return start.text().map(_ -> new MaintenanceOutput(shell(), cluster, dryRun.isJson(), false, ""));
+        DryRun.show(
+                this, server, new Query(Paths.cluster(cluster) + "/preview/switchover").with("candidate", candidate));
+        return true;
     }
 
     @Override
     public AnswerBody begin(ServerClient server) {
+        if (acceptDifferences && (candidate == null || start.text().isPresent())) {
+            throw CliFailure.usage("--accept-differences needs --candidate, and cannot be used with --at");
+        }
         var name = Optional.ofNullable(candidate).map(InstanceId::value);
         if (start.text().isPresent()) {
-            var request = new ScheduledSwitchoverRequest(start.text().get(), name, Optional.of(dryRun.isWanted()));
-            return server.post(
-                    noTerminate.on(Paths.cluster(cluster) + "/schedules/switchover"), request, AnswerBody.class);
+            var request = new ScheduledSwitchoverRequest(start.text().get(), name, Optional.empty());
+            return post(
+                    server,
+                    noTerminate.on(Paths.cluster(cluster) + "/schedules/switchover"),
+                    request,
+                    AnswerBody.class);
         }
+        var path = noTerminate.on(Paths.cluster(cluster) + "/switchover");
         var body = new SwitchoverRequest(name, Optional.of(true).filter(_ -> acceptDifferences));
-        var deadline = shell().deadline(FOR_SLOTS);
-        for (var first = true; ; first = false) {
-            try {
-                return server.post(noTerminate.on(Paths.cluster(cluster) + "/switchover"), body, AnswerBody.class);
-            } catch (CliFailure refusal) {
-                if (!refusal.sentence().contains(SlotReport.NOT_READY) || shell().isPast(deadline)) {
-                    throw refusal;
-                }
-                if (first) {
-                    shell().warn("waiting up to %d s: %s".formatted(FOR_SLOTS.toSeconds(), refusal.sentence()));
-                }
-                awaitSlots(server, deadline);
+        try {
+            return post(server, path, body, AnswerBody.class);
+        } catch (CliFailure refusal) {
+            if (isDryRun() || !refusal.is(Refusal.NotReady.SLOTS_NOT_READY)) {
+                throw refusal;
             }
+            shell().warn("waiting up to %d s: %s".formatted(FOR_SLOTS.toSeconds(), refusal.sentence()));
+            var deadline = shell().deadline(FOR_SLOTS);
+            do {
+                shell().rest(POLL);
+            } while (!shell().isPast(deadline) && lacksSlots(server, path, body));
+            return post(server, path, body, AnswerBody.class);
         }
     }
 
-    /** Each refusal is an event in the journal, so it is asked again only when the candidates look ready. */
-    private void awaitSlots(ServerClient server, long deadline) {
-        do {
-            shell().rest(POLL);
-        } while (!shell().isPast(deadline)
-                && server.get(Paths.cluster(cluster), ClusterBody.class).rows().stream()
-                        .filter(row -> candidate == null || candidate.value().equals(row.instance()))
-                        .anyMatch(row -> row.note().orElse("").contains(SlotReport.NOT_READY)));
+    /** By a dry run, because each refusal of the command is an event in the journal. */
+    private static boolean lacksSlots(ServerClient server, String path, SwitchoverRequest body) {
+        try {
+            server.post(dryRunOf(path), body, AnswerBody.class);
+            return false;
+        } catch (CliFailure refusal) {
+            return refusal.is(Refusal.NotReady.SLOTS_NOT_READY);
+        }
     }
 }

@@ -1,7 +1,7 @@
 package io.matriarch.cli.internal.handover;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.matriarch.cli.internal.client.ChangeCommand;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.inventory.CallerSecrets;
 import io.matriarch.cli.internal.inventory.NamedFiles;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
             "",
             "With --out it only reads, and writes the cluster's inventory. `matriarch prepare --patroni URL` lets the server log in to every host."
         })
-public final class AdoptCommand extends ChangeCommand {
+public final class AdoptCommand extends PlannedCommand {
 
     @Parameters(
             index = "0",
@@ -105,9 +105,9 @@ public final class AdoptCommand extends ChangeCommand {
         var secrets = new CallerSecrets(inventory, vault, shell().environment());
         var text = secrets.inventoryText();
         var files = NamedFiles.of(inventory, text);
-        var request = new ApplyRequest(inventory.toString(), text, Optional.of(options.isDryRun()), Optional.of(files))
+        var request = new ApplyRequest(inventory.toString(), text, Optional.empty(), Optional.of(files))
                 .withSecrets(secrets.neededBy(text, files));
-        return options.follow(shell(), server, server.post("/v1/adopt", request, HandoverBody.class));
+        return options.follow(this, server, post(server, "/v1/adopt", request, HandoverBody.class));
     }
 
     private int writeInventory(ServerClient server, Path target) {
@@ -115,23 +115,25 @@ public final class AdoptCommand extends ChangeCommand {
             throw CliFailure.failed("%s already exists; remove it or choose another --out".formatted(target));
         }
         var servers = patroni != null
-                ? new PatroniMembers(patroni, options.forText(shell())::say).servers()
+                ? new PatroniMembers(patroni, forText()::say).servers()
                 : new SurveyRequest(
                         Optional.ofNullable(hosts).orElseThrow(), Optional.ofNullable(port), Optional.empty());
         var request = new SurveyRequest(
                 servers.hosts(), servers.port(), Optional.ofNullable(name).map(ClusterName::value));
         var found = server.post("/v1/adopt/inventory", request, SurveyBody.class);
-        var text = options.forText(shell());
+        var text = forText();
         found.notes().forEach(note -> text.say("note: " + note));
-        if (options.isDryRun()) {
+        if (isDryRun()) {
             text.say(found.inventory() + "dry run: nothing was written");
         } else {
             write(target, found.inventory());
             text.say("wrote the inventory of %s to %s; next: matriarch adopt %2$s --dry-run"
                     .formatted(found.cluster(), target));
         }
-        options.showJson(
-                shell(), WireJson.lenient().<ObjectNode>valueToTree(found).put("file", target.toString()));
+        format().show(
+                        shell(),
+                        WireJson.lenient().<ObjectNode>valueToTree(found).put("file", target.toString()),
+                        () -> {});
         return ExitCode.DONE;
     }
 

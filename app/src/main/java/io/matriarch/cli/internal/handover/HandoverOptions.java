@@ -1,25 +1,23 @@
 package io.matriarch.cli.internal.handover;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.operation.OperationStory;
 import io.matriarch.cli.internal.shell.DestroysText;
 import io.matriarch.cli.internal.shell.Durations;
 import io.matriarch.cli.internal.shell.ExitCode;
-import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.Parting;
-import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.cli.internal.shell.PlanText;
 import io.matriarch.http.wire.HandoverBody;
 import io.matriarch.http.wire.WireJson;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The options that {@code adopt} and {@code release} share, and how both show a plan and its progress. */
 final class HandoverOptions {
-
-    @Option(names = "--dry-run", description = "Examine the hosts and print the plan, without changing anything.")
-    private boolean dryRun;
 
     @Option(names = "--no-wait", description = "Start the operation and return without waiting.")
     private boolean noWait;
@@ -34,37 +32,14 @@ final class HandoverOptions {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private Duration timeout;
 
-    @Option(
-            names = "--output",
-            paramLabel = "text|json",
-            description = "Output format (default: ${DEFAULT-VALUE}). With json, progress goes to stderr.")
-    private OutputOption.Format format = OutputOption.Format.text;
-
-    boolean isDryRun() {
-        return dryRun;
-    }
-
-    /** Where text for people goes. */
-    Shell forText(Shell shell) {
-        return format == OutputOption.Format.text
-                ? shell
-                : new Shell(shell.err(), shell.err(), shell.environment(), shell.ticker(), shell.sleeper());
-    }
-
-    /** Prints nothing unless JSON is wanted. */
-    void showJson(Shell shell, ObjectNode json) {
-        if (format == OutputOption.Format.json) {
-            shell.say(json.toPrettyString());
-        }
-    }
-
-    int follow(Shell shell, ServerClient server, HandoverBody plan) {
-        var text = forText(shell);
+    int follow(PlannedCommand command, ServerClient server, HandoverBody plan) {
+        var text = command.forText();
         var cluster = new ClusterName(plan.cluster());
         plan.members().forEach(text::say);
         plan.notes().forEach(note -> text.say("note: " + note));
         if (plan.answer().isEmpty()) {
             plan.steps().forEach(step -> text.say("step: " + step));
+            PlanText.lines(plan.plans().orElse(List.of()), false).forEach(text::say);
         }
         DestroysText.lines(plan.destroys()).forEach(text::say);
         if (plan.answer().isEmpty()) {
@@ -78,11 +53,13 @@ final class HandoverOptions {
                     () -> new OperationStory(server, text)
                             .follow(cluster, plan.answer().get(), timeout));
         }
-        showJson(
-                shell,
-                WireJson.lenient()
-                        .<ObjectNode>valueToTree(plan)
-                        .put("completed", plan.answer().isPresent() && !noWait));
+        command.format()
+                .show(
+                        command.shell(),
+                        WireJson.lenient()
+                                .<ObjectNode>valueToTree(plan)
+                                .put("completed", plan.answer().isPresent() && !noWait),
+                        () -> {});
         return ExitCode.DONE;
     }
 }

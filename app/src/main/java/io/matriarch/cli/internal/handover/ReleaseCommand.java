@@ -1,7 +1,7 @@
 package io.matriarch.cli.internal.handover;
 
-import io.matriarch.cli.internal.client.ChangeCommand;
 import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.HandoverBody;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Without --to-patroni the cluster has no failover afterwards. An adoption in progress is aborted."
         })
-public final class ReleaseCommand extends ChangeCommand {
+public final class ReleaseCommand extends PlannedCommand {
 
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
@@ -46,8 +46,8 @@ public final class ReleaseCommand extends ChangeCommand {
 
     @Override
     public int run(ServerClient server) {
-        var request = new ReleaseRequest(Optional.of(toPatroni), Optional.of(options.isDryRun()));
+        var request = new ReleaseRequest(Optional.of(toPatroni), Optional.empty());
         return options.follow(
-                shell(), server, server.post(Paths.cluster(cluster) + "/release", request, HandoverBody.class));
+                this, server, post(server, Paths.cluster(cluster) + "/release", request, HandoverBody.class));
     }
 }

@@ -1,10 +1,9 @@
 package io.matriarch.cli.internal.host;
 
-import io.matriarch.cli.internal.client.ChangeCommand;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.ExitCode;
-import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.Patience;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.cluster.internal.host.Waves;
@@ -12,11 +11,10 @@ import io.matriarch.http.wire.internal.HostsBody;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Starts work on hosts, and prints each host's phases until it has ended. */
-abstract class HostChangeCommand extends ChangeCommand {
+abstract class HostChangeCommand extends PlannedCommand {
 
     private static final Duration POLL = Duration.ofSeconds(1);
 
@@ -27,9 +25,6 @@ abstract class HostChangeCommand extends ChangeCommand {
             names = "--no-wait",
             description = "Return once the work is queued; `matriarch host list` shows its progress.")
     private boolean noWait;
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     HostChangeCommand(Shell shell) {
         super(shell);
@@ -43,8 +38,11 @@ abstract class HostChangeCommand extends ChangeCommand {
         var begun = begin(server);
         begun.warnings().forEach(shell()::warn);
         if (begun.operation().isEmpty() || noWait) {
-            output.show(shell(), begun, () -> {
+            format().show(shell(), begun, () -> {
                 HostCommand.print(shell(), begun);
+                if (isDryRun()) {
+                    show(begun);
+                }
                 shell().say(begun.operation()
                         .map("started the operation %s"::formatted)
                         .orElse("this is the plan, in its order; nothing was changed"));
@@ -52,7 +50,7 @@ abstract class HostChangeCommand extends ChangeCommand {
             return ExitCode.DONE;
         }
         var ended = follow(server, begun);
-        output.show(shell(), ended, () -> {});
+        format().show(shell(), ended, () -> {});
         var failure = ended.hosts().stream()
                 .filter(host -> host.failure().isPresent())
                 .min(Comparator.comparing(host -> host.failure().orElseThrow().startsWith(Waves.NOT_BEGUN)));
@@ -66,11 +64,7 @@ abstract class HostChangeCommand extends ChangeCommand {
 
     /** Standard output has only the result if that is JSON. */
     final void say(String line) {
-        if (output.isJson()) {
-            shell().err().println(line);
-        } else {
-            shell().say(line);
-        }
+        forText().say(line);
     }
 
     private HostsBody follow(ServerClient server, HostsBody begun) {

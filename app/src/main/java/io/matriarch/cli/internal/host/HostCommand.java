@@ -1,8 +1,8 @@
 package io.matriarch.cli.internal.host;
 
-import io.matriarch.cli.internal.client.ChangeCommand;
 import io.matriarch.cli.internal.client.ClientCommand;
 import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.CommandGroup;
@@ -10,11 +10,13 @@ import io.matriarch.cli.internal.shell.ExitCode;
 import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.cli.internal.shell.Table;
+import io.matriarch.explain.internal.plan.PlanBody;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.internal.AbortRequest;
 import io.matriarch.http.wire.internal.HostRequests;
 import io.matriarch.http.wire.internal.HostsBody;
 import io.matriarch.protocol.id.ClusterName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +39,6 @@ public final class HostCommand extends CommandGroup {
 
     static final String HOSTS = "/v1/hosts";
     static final String HOST = "A host's address, its name in the inventory, or its instance.";
-    static final String DRY_RUN = "Make the checks and print the plan; change nothing.";
     private static final String FORCE =
             "Accept that commits wait, that no failover is left, or that an etcd loses its majority.";
 
@@ -114,18 +115,16 @@ public final class HostCommand extends CommandGroup {
         @Option(names = "--force", description = FORCE)
         private boolean force;
 
-        @Option(names = "--dry-run", description = DRY_RUN)
-        private boolean dryRun;
-
         Drain(Shell shell) {
             super(shell);
         }
 
         @Override
         HostsBody begin(ServerClient server) {
-            return server.post(
+            return post(
+                    server,
                     HOSTS + "/drain",
-                    new HostRequests.Drain(host, Optional.of(force), Optional.of(dryRun)),
+                    new HostRequests.Drain(host, Optional.of(force), Optional.empty()),
                     HostsBody.class);
         }
     }
@@ -145,7 +144,7 @@ public final class HostCommand extends CommandGroup {
 
         @Override
         HostsBody begin(ServerClient server) {
-            return server.post(HOSTS + "/undrain", new HostRequests.Undrain(host), HostsBody.class);
+            return post(server, HOSTS + "/undrain", new HostRequests.Undrain(host), HostsBody.class);
         }
     }
 
@@ -179,16 +178,14 @@ public final class HostCommand extends CommandGroup {
         @Option(names = "--force", description = FORCE)
         private boolean force;
 
-        @Option(names = "--dry-run", description = DRY_RUN)
-        private boolean dryRun;
-
         Maintain(Shell shell) {
             super(shell);
         }
 
         @Override
         HostsBody begin(ServerClient server) {
-            return server.post(
+            return post(
+                    server,
                     HOSTS + "/maintain",
                     new HostRequests.Maintain(
                             Optional.ofNullable(hosts),
@@ -196,7 +193,7 @@ public final class HostCommand extends CommandGroup {
                             Optional.of(upgradePackages),
                             Optional.of(reboot),
                             Optional.of(force),
-                            Optional.of(dryRun)),
+                            Optional.empty()),
                     HostsBody.class);
         }
     }
@@ -206,7 +203,7 @@ public final class HostCommand extends CommandGroup {
             description =
                     "Abort host maintenance in all clusters. A running command or reboot is awaited, and its host returns.",
             footer = {"", "Examples:", "  matriarch host abort"})
-    static final class Abort extends ChangeCommand {
+    static final class Abort extends PlannedCommand {
 
         Abort(Shell shell) {
             super(shell);
@@ -223,13 +220,20 @@ public final class HostCommand extends CommandGroup {
                 throw CliFailure.failed("no host maintenance is in progress");
             }
             var isAborted = false;
+            var plans = new ArrayList<PlanBody>();
             for (var part : running) {
                 try {
-                    server.post(
+                    var answer = post(
+                            server,
                             Paths.cluster(part.getKey()) + "/abort",
                             new AbortRequest(part.getValue(), Optional.empty()),
                             AnswerBody.class);
-                    shell().say(part.getKey() + ": aborted");
+                    plans.addAll(answer.plans().orElse(List.of()));
+                    if (isDryRun()) {
+                        show(answer);
+                    } else {
+                        forText().say(part.getKey() + ": aborted");
+                    }
                     isAborted = true;
                 } catch (CliFailure refusal) {
                     // The first abort ends what is queued in the other clusters.
@@ -239,6 +243,7 @@ public final class HostCommand extends CommandGroup {
                     shell().warn(part.getKey() + ": " + refusal.sentence());
                 }
             }
+            format().show(shell(), Map.of("plans", plans), () -> {});
             return ExitCode.DONE;
         }
     }

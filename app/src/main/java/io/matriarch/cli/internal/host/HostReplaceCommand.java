@@ -54,8 +54,10 @@ final class HostReplaceCommand extends HostChangeCommand {
     @Option(names = "--accept-new-host-keys", description = "Trust and record the SSH key of NEW.")
     private boolean acceptNewHostKeys;
 
-    @Option(names = "--dry-run", description = HostCommand.DRY_RUN)
-    private boolean dryRun;
+    @Option(
+            names = "--force",
+            description = "Go on although OLD has the last synchronous standby and another one is drained.")
+    private boolean force;
 
     @Mixin
     private final HostOptions logins = new HostOptions();
@@ -66,7 +68,10 @@ final class HostReplaceCommand extends HostChangeCommand {
 
     @Override
     HostsBody begin(ServerClient server) {
-        var plan = send(server, true);
+        var path = HostCommand.HOSTS + "/replace" + (force ? "?force=true" : "");
+        var request = new HostRequests.Replace(oldHost, newHost, Optional.empty());
+        var plan = server.post(dryRunOf(path), request, HostsBody.class);
+        review(server, () -> plan);
         var old = plan.hosts().getFirst();
         var successor = InstanceId.parse(old.successor().orElseThrow());
         var oldSeq = InstanceId.parse(old.instance()).seq();
@@ -92,18 +97,11 @@ final class HostReplaceCommand extends HostChangeCommand {
             lines.add("- %s: { pg_seq: %d }".formatted(old.host(), oldSeq));
             lines.add("+ %s: { pg_seq: %d }".formatted(newHost, successor.seq()));
         }
-        var begun = dryRun ? plan : send(server, false);
+        var begun = isDryRun() ? plan : post(server, path, request, HostsBody.class);
         say("%s on %s replaces %s. Change the inventory as follows, and apply it afterwards:"
                 .formatted(successor, newHost, old.instance()));
         lines.forEach(this::say);
         return begun;
-    }
-
-    private HostsBody send(ServerClient server, boolean preview) {
-        return server.post(
-                HostCommand.HOSTS + "/replace",
-                new HostRequests.Replace(oldHost, newHost, Optional.of(preview)),
-                HostsBody.class);
     }
 
     private void prepare(InventorySource changed, HostsBody.Entry old, InstanceId successor) {
@@ -130,7 +128,7 @@ final class HostReplaceCommand extends HostChangeCommand {
                             new Prepare.Request(
                                     logins.options(),
                                     changed,
-                                    dryRun,
+                                    isDryRun(),
                                     acceptNewHostKeys,
                                     this::say,
                                     WallClock.system(),

@@ -1,15 +1,15 @@
 package io.matriarch.cli.internal.inventory;
 
 import io.matriarch.cli.InstanceTable;
-import io.matriarch.cli.internal.client.ChangeCommand;
 import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.operation.OperationStory;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.Durations;
 import io.matriarch.cli.internal.shell.ExitCode;
-import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.Parting;
+import io.matriarch.cli.internal.shell.PlanText;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.ApplyBody;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "",
             "An invalid inventory is rejected as a whole, and all errors are listed. Instances missing from the file are not removed."
         })
-public final class ApplyCommand extends ChangeCommand {
+public final class ApplyCommand extends PlannedCommand {
 
     private static final Duration REPAIR = Duration.ofSeconds(30);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
@@ -50,16 +50,10 @@ public final class ApplyCommand extends ChangeCommand {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private Path file;
 
-    @Option(names = "--dry-run", description = "Print the plan without changing anything.")
-    private boolean dryRun;
-
     @Option(
             names = "--detailed-exit-code",
             description = "With --dry-run: exit with 4 if the plan has changes, and with 0 if it has none.")
     private boolean detailedExitCode;
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Option(names = "--strict", description = "Reject an inventory that contains an unknown or misspelled key.")
     private boolean strict;
@@ -91,7 +85,7 @@ public final class ApplyCommand extends ChangeCommand {
 
     @Override
     public int run(ServerClient server) {
-        if (!dryRun && (detailedExitCode || output.isJson())) {
+        if (!isDryRun() && (detailedExitCode || format().isJson())) {
             throw CliFailure.usage("--detailed-exit-code and --output json need --dry-run");
         }
         var secrets = new CallerSecrets(file, vault, shell().environment());
@@ -100,11 +94,11 @@ public final class ApplyCommand extends ChangeCommand {
         var request = new ApplyRequest(
                         file.toString(),
                         text,
-                        Optional.of(dryRun),
+                        Optional.of(isDryRun()),
                         Optional.of(files),
                         Optional.of(strict).filter(on -> on))
                 .withSecrets(secrets.neededBy(text, files));
-        if (dryRun) {
+        if (isDryRun()) {
             return preview(server, request);
         }
         var plan = apply(server, request);
@@ -116,8 +110,9 @@ public final class ApplyCommand extends ChangeCommand {
 
     private int preview(ServerClient server, ApplyRequest request) {
         var plan = server.post(path(), request, ApplyBody.class);
-        output.show(shell(), plan, () -> {
+        format().show(shell(), plan, () -> {
             PlanStory.lines(plan).forEach(shell()::say);
+            PlanText.lines(plan.plans().orElse(List.of()), false).forEach(shell()::say);
             shell().say("dry run: nothing was changed");
         });
         return detailedExitCode && plan.changes() ? ExitCode.CHANGES : ExitCode.DONE;
@@ -130,7 +125,7 @@ public final class ApplyCommand extends ChangeCommand {
     /** Prints the plan. A large inventory is applied in as many requests as the server needs. */
     private ApplyBody apply(ServerClient server, ApplyRequest request) {
         var first = request.text().length() > LARGE_CHARACTERS ? request.continuingAfter("") : request;
-        var plan = server.post(path(), first, ApplyBody.class);
+        var plan = post(server, path(), first, ApplyBody.class);
         PlanStory.lines(plan).forEach(shell()::say);
         while (plan.continueAfter().isPresent()) {
             var applied =

@@ -1,9 +1,9 @@
 package io.matriarch.cli.internal.inventory;
 
 import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.Query;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.operation.OperationCommand;
-import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
@@ -20,12 +20,13 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  matriarch remove pg-test pg-test-3",
-            "  matriarch remove pg-test",
+            "  matriarch remove pg-test --dry-run",
             "  matriarch remove pg-test --delete-data --yes",
             "",
             "Data directories are kept unless --delete-data is given, which waits until every host has deleted its data.",
             "To stop waiting for a host that is permanently down, run remove again without --delete-data.",
-            "With pg_safeguard: true in the inventory, no command deletes the cluster's data."
+            "pg_safeguard: true in the inventory refuses --delete-data, but not a removal that keeps the data.",
+            "Typed at a terminal, the removal of a whole cluster asks for its name."
         })
 public final class RemoveCommand extends OperationCommand {
 
@@ -40,11 +41,14 @@ public final class RemoveCommand extends OperationCommand {
             description = "Instance to remove (default: the whole cluster).")
     private @Nullable InstanceId instance;
 
-    @Option(names = "--delete-data", description = "Also delete the data directories. Requires --yes.")
+    @Option(names = "--delete-data", description = "Also delete the data directories. In a script it requires --yes.")
     private boolean deleteData;
 
-    @Option(names = "--yes", description = "Confirm --delete-data.")
-    private boolean yes;
+    @Option(
+            names = "--force",
+            description =
+                    "Go on although this is the last synchronous standby and another one is drained. Commits then wait.")
+    private boolean force;
 
     public RemoveCommand(Shell shell) {
         super(shell);
@@ -57,10 +61,15 @@ public final class RemoveCommand extends OperationCommand {
 
     @Override
     public AnswerBody begin(ServerClient server) {
-        if (deleteData && !yes) {
-            throw CliFailure.usage("--delete-data permanently deletes the data directories; confirm with --yes");
+        if (deleteData) {
+            requireConsent("--delete-data permanently deletes the data directories; confirm with --yes");
         }
         var path = instance == null ? Paths.cluster(cluster) : Paths.instance(cluster, instance);
-        return server.delete(path + (deleteData ? "?deleteData=true" : ""), AnswerBody.class);
+        return delete(
+                server,
+                new Query(path)
+                        .with("deleteData", deleteData ? true : null)
+                        .with("force", force && instance != null ? true : null)
+                        .toString());
     }
 }

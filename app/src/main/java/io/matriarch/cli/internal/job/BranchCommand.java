@@ -1,10 +1,11 @@
 package io.matriarch.cli.internal.job;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.matriarch.cli.internal.client.ChangeCommand;
 import io.matriarch.cli.internal.client.ClientCommand;
 import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.operation.OperationStory;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.CommandGroup;
 import io.matriarch.cli.internal.shell.Durations;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  matriarch branch create pg-test --at '2026-01-02 03:04:05+00'",
+            "  matriarch branch create pg-test --time '2026-01-02 03:04:05+00'",
             "  matriarch branch list",
             "  matriarch branch drop pg-test"
         })
@@ -66,15 +67,15 @@ public final class BranchCommand extends CommandGroup {
                 "The branch is writable, takes the cluster's logins, and is in no service. It is deleted when its TTL expires.",
                 "",
                 "Examples:",
-                "  matriarch branch create pg-test --at '2026-01-02 03:04:05+00'",
-                "  matriarch branch create pg-test --at 10m --ttl 1h",
+                "  matriarch branch create pg-test --time '2026-01-02 03:04:05+00'",
+                "  matriarch branch create pg-test --time 10m --ttl 1h",
                 "",
                 JobCommand.JSON_HELP + " A completed one has `branch` too."
             })
     static final class Create extends JobCommand {
 
         @Option(
-                names = "--at",
+                names = {"--time", "--at"},
                 paramLabel = "TIME",
                 description = "Timestamp with time zone, or an age such as 10m (default: the present).")
         private @Nullable String at;
@@ -104,15 +105,16 @@ public final class BranchCommand extends CommandGroup {
         }
 
         @Override
-        AnswerBody begin(ServerClient server, ClusterName cluster, boolean dryRun) {
-            return server.post(
+        AnswerBody begin(ServerClient server, ClusterName cluster) {
+            return post(
+                    server,
                     path(cluster),
                     new JobRequests.Branch(
                             Optional.ofNullable(instance).map(InstanceId::value),
                             Optional.ofNullable(at),
                             Optional.ofNullable(ttl).map(Duration::toSeconds),
                             Optional.ofNullable(port),
-                            Optional.of(dryRun)),
+                            Optional.empty()),
                     AnswerBody.class);
         }
 
@@ -174,7 +176,7 @@ public final class BranchCommand extends CommandGroup {
             name = "drop",
             description = "Stop a branch and delete it, with all that was written to it.",
             footer = {"", "Examples:", "  matriarch branch drop pg-test", "  matriarch branch drop pg-test 4f1c"})
-    static final class Drop extends ChangeCommand {
+    static final class Drop extends PlannedCommand {
 
         @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
         @SuppressWarnings("NullAway.Init") // picocli fills it in
@@ -186,9 +188,6 @@ public final class BranchCommand extends CommandGroup {
                 paramLabel = "BRANCH",
                 description = "The beginning of an id from `branch list`; needed if the cluster has several.")
         private String id = "";
-
-        @Mixin
-        private final OutputOption format = new OutputOption();
 
         Drop(Shell shell) {
             super(shell);
@@ -209,12 +208,16 @@ public final class BranchCommand extends CommandGroup {
                                                 all.stream().map(BranchBody::id).collect(Collectors.joining(", "))));
             }
             var branch = meant.getFirst();
-            server.delete(path(cluster) + "/" + branch.id(), AnswerBody.class);
-            format.show(
-                    shell(),
-                    branch,
-                    () -> shell().say("dropped branch %s; the agent of %s deletes its files"
-                            .formatted(branch.id(), branch.instance())));
+            var answer = delete(server, path(cluster) + "/" + branch.id());
+            if (isDryRun()) {
+                OperationStory.tellAtOnce(this, server, cluster, answer);
+                return ExitCode.DONE;
+            }
+            format().show(
+                            shell(),
+                            branch,
+                            () -> shell().say("dropped branch %s; the agent of %s deletes its files"
+                                    .formatted(branch.id(), branch.instance())));
             return ExitCode.DONE;
         }
     }

@@ -39,10 +39,11 @@ public final class CheckCommand extends JobCommand {
     }
 
     @Override
-    AnswerBody begin(ServerClient server, ClusterName cluster, boolean dryRun) {
-        return server.post(
+    AnswerBody begin(ServerClient server, ClusterName cluster) {
+        return post(
+                server,
                 Paths.cluster(cluster) + "/checks",
-                new JobRequests.Check(Optional.ofNullable(instance).map(InstanceId::value), Optional.of(dryRun)),
+                new JobRequests.Check(Optional.ofNullable(instance).map(InstanceId::value), Optional.empty()),
                 AnswerBody.class);
     }
 }

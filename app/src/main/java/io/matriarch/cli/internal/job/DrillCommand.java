@@ -58,14 +58,15 @@ public final class DrillCommand extends JobCommand {
     }
 
     @Override
-    AnswerBody begin(ServerClient server, ClusterName cluster, boolean dryRun) {
-        return server.post(
+    AnswerBody begin(ServerClient server, ClusterName cluster) {
+        return post(
+                server,
                 Paths.cluster(cluster) + "/drills",
                 new JobRequests.Drill(
                         Optional.ofNullable(instance).map(InstanceId::value),
                         Optional.ofNullable(backup).map(Which::name),
                         Optional.ofNullable(repository),
-                        Optional.of(dryRun)),
+                        Optional.empty()),
                 AnswerBody.class);
     }
 }

@@ -1,13 +1,12 @@
 package io.matriarch.cli.internal.job;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.matriarch.cli.internal.client.ChangeCommand;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.operation.MaintenanceOutput;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.Durations;
 import io.matriarch.cli.internal.shell.ExitCode;
-import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.Parting;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
@@ -15,12 +14,11 @@ import io.matriarch.http.wire.WireJson;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.util.List;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Commands that start a check, a drill or a branch, and follow it. */
-abstract class JobCommand extends ChangeCommand {
+abstract class JobCommand extends PlannedCommand {
 
     static final String JSON_HELP =
             "JSON output is {cluster, status, operation, events}, in a dry run with destroys; status is dry-run, started, completed or failed.";
@@ -28,9 +26,6 @@ abstract class JobCommand extends ChangeCommand {
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private ClusterName cluster;
-
-    @Option(names = "--dry-run", description = "Show the plan, and start nothing.")
-    private boolean dryRun;
 
     @Option(
             names = "--timeout",
@@ -42,14 +37,11 @@ abstract class JobCommand extends ChangeCommand {
     @Option(names = "--no-wait", description = "Start the operation and return without waiting.")
     private boolean noWait;
 
-    @Mixin
-    private final OutputOption format = new OutputOption();
-
     JobCommand(Shell shell) {
         super(shell);
     }
 
-    abstract AnswerBody begin(ServerClient server, ClusterName cluster, boolean dryRun);
+    abstract AnswerBody begin(ServerClient server, ClusterName cluster);
 
     /** After a success: adds to the JSON result, and returns the last lines of the text. */
     List<String> completed(ServerClient server, ClusterName cluster, String operation, ObjectNode result) {
@@ -58,14 +50,14 @@ abstract class JobCommand extends ChangeCommand {
 
     @Override
     public final int run(ServerClient server) {
-        var answer = begin(server, cluster, dryRun);
-        var output = new MaintenanceOutput(shell(), cluster, format.isJson(), dryRun, "");
-        if (dryRun) {
+        var answer = begin(server, cluster);
+        var output = new MaintenanceOutput(shell(), cluster, format().isJson(), isDryRun(), "");
+        if (isDryRun()) {
             output.plan(answer);
             return ExitCode.DONE;
         }
         var operation = answer.operation().orElseThrow();
-        var story = new JobStory(server, output.progress(), cluster, answer);
+        var story = new JobStory(server, forText(), cluster, answer);
         var exitCode = noWait
                 ? story.begin()
                 : Parting.during(
@@ -81,7 +73,7 @@ abstract class JobCommand extends ChangeCommand {
                 .put("operation", operation);
         var lines = noWait || hasFailed ? List.<String>of() : completed(server, cluster, operation, result);
         result.putArray("events").addAll(story.events());
-        format.show(shell(), result, () -> lines.forEach(shell()::say));
+        format().show(shell(), result, () -> lines.forEach(shell()::say));
         if (hasFailed) {
             throw CliFailure.failed(String.join("; ", story.failures()));
         }

@@ -2,7 +2,6 @@ package io.matriarch.cli.internal.operation;
 
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.ServerClient;
-import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.internal.AbortRequest;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -48,9 +46,6 @@ public final class AbortCommand extends OperationCommand {
             description = "Accept the loss that `operations` states, and record that the unreachable hosts are off.")
     private boolean force;
 
-    @Mixin
-    private final OutputOption format = new OutputOption();
-
     private List<OperationsBody.Running> before = List.of();
 
     public AbortCommand(Shell shell) {
@@ -63,19 +58,25 @@ public final class AbortCommand extends OperationCommand {
     }
 
     @Override
-    public Optional<MaintenanceOutput> output() {
-        return Optional.of(
-                new MaintenanceOutput(shell(), cluster, format.isJson(), false, "no operation is in progress"));
+    public String nothingToDo() {
+        return "no operation is in progress";
     }
 
     @Override
     public AnswerBody begin(ServerClient server) {
         before = server.get(Paths.cluster(cluster) + "/operations", OperationsBody.class)
                 .operations();
-        return server.post(
+        var answer = post(
+                server,
                 Paths.cluster(cluster) + "/abort",
                 new AbortRequest(Optional.ofNullable(operation), Optional.of(force)),
                 AnswerBody.class);
+        // Its first step says what is lost, and what is left.
+        answer.plans().orElse(List.of()).stream()
+                .filter(_ -> !isDryRun())
+                .flatMap(plan -> plan.steps().stream().limit(1))
+                .forEach(forText()::say);
+        return answer;
     }
 
     /** A release or a failover that the abort has started has to succeed. */

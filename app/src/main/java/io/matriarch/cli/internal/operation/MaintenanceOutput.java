@@ -3,6 +3,7 @@ package io.matriarch.cli.internal.operation;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.cli.internal.shell.DestroysText;
 import io.matriarch.cli.internal.shell.EventPrinter;
+import io.matriarch.cli.internal.shell.PlanText;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.http.wire.AnswerBody;
@@ -17,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Prints the plan or the result of a restart, a minor upgrade or a scheduled operation. With JSON output, progress goes to stderr.
+ * Prints the plan or the result of a command.
  *
  * @param dryRun whether the operation is a rehearsal
  * @param nothingToDo what an answer without events means
@@ -26,11 +27,7 @@ public record MaintenanceOutput(Shell shell, ClusterName cluster, boolean json, 
 
     /** For the footer of {@code --help}. */
     public static final String JSON_HELP =
-            "JSON output is {cluster, status, operation, schedule, events}, in a dry run with destroys; status is dry-run, nothing-to-do, scheduled, started or completed.";
-
-    public Shell progress() {
-        return json ? new Shell(shell.err(), shell.err(), shell.environment(), shell.ticker(), shell.sleeper()) : shell;
-    }
+            "JSON output is {cluster, status, operation, schedule, plans, events}, in a dry run with destroys; status is dry-run, nothing-to-do, scheduled, started or completed.";
 
     public void plan(AnswerBody answer) {
         answer.warning().ifPresent(warning -> shell.warn("matriarch: warning: " + warning));
@@ -44,6 +41,7 @@ public record MaintenanceOutput(Shell shell, ClusterName cluster, boolean json, 
 
     private void sayDestroys(AnswerBody answer) {
         if (!json) {
+            PlanText.lines(answer.plans().orElse(List.of()), true).forEach(shell::say);
             DestroysText.lines(destroys(answer)).forEach(shell::say);
         }
     }
@@ -79,7 +77,7 @@ public record MaintenanceOutput(Shell shell, ClusterName cluster, boolean json, 
      * @param answer with all events that were followed
      * @param waited whether its operation was followed to a successful end
      */
-    void result(AnswerBody answer, boolean waited) {
+    public void result(AnswerBody answer, boolean waited) {
         if (schedule(answer).isPresent()) {
             print(answer, "scheduled");
         } else if (waited || answer.operation().isEmpty()) {
@@ -107,6 +105,9 @@ public record MaintenanceOutput(Shell shell, ClusterName cluster, boolean json, 
             destroys(answer)
                     .filter(_ -> !status.equals("started"))
                     .ifPresent(all -> node.set("destroys", WireJson.lenient().valueToTree(all)));
+            answer.plans()
+                    .filter(all -> !all.isEmpty())
+                    .ifPresent(all -> node.set("plans", WireJson.lenient().valueToTree(all)));
             node.putArray("events").addAll(answer.events());
             shell.say(node.toPrettyString());
         } else if (answer.events().isEmpty()) {

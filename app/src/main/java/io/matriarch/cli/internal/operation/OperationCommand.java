@@ -1,6 +1,6 @@
 package io.matriarch.cli.internal.operation;
 
-import io.matriarch.cli.internal.client.ChangeCommand;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.shell.Durations;
 import io.matriarch.cli.internal.shell.ExitCode;
@@ -10,12 +10,11 @@ import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Commands that begin something on a cluster and tell how it ends. */
-public abstract class OperationCommand extends ChangeCommand {
+public abstract class OperationCommand extends PlannedCommand {
 
     @Option(
             names = "--timeout",
@@ -34,14 +33,11 @@ public abstract class OperationCommand extends ChangeCommand {
 
     @Override
     public final int run(ServerClient server) {
-        if (previews(server)) {
+        if (isDryRun() && previews(server)) {
             return ExitCode.DONE;
         }
         var answer = begin(server);
-        answer.warning().ifPresent(warning -> shell().warn("matriarch: warning: " + warning));
-        var story = new OperationStory(
-                        server, output().map(MaintenanceOutput::progress).orElse(shell()))
-                .endingAnyhow(this::onlyHasToEnd);
+        var story = new OperationStory(server, forText()).endingAnyhow(this::onlyHasToEnd);
         var parting = "the operation continues on the server; see matriarch events " + cluster();
         var exitCode = noWait
                 ? story.begin(answer)
@@ -49,20 +45,25 @@ public abstract class OperationCommand extends ChangeCommand {
                         shell(),
                         parting,
                         () -> story.follow(cluster(), answer, timeout == null ? patience() : timeout));
-        output().ifPresent(output -> output.result(story.soFar(answer), !noWait));
+        output().result(story.soFar(answer), !noWait);
         return exitCode;
     }
 
     public abstract ClusterName cluster();
 
-    /** Shows what would happen if only that was asked for, and says whether it was. */
+    /** Shows the plan for {@code --dry-run}. Returns false if the dry run is an operation itself. */
     public boolean previews(ServerClient server) {
-        return false;
+        output().plan(begin(server));
+        return true;
     }
 
-    /** Present if the command prints a result after its progress. */
-    public Optional<MaintenanceOutput> output() {
-        return Optional.empty();
+    /** What an answer without events means. */
+    public String nothingToDo() {
+        return "it is done already";
+    }
+
+    private MaintenanceOutput output() {
+        return new MaintenanceOutput(shell(), cluster(), format().isJson(), isDryRun(), nothingToDo());
     }
 
     /** How long it is waited for when nobody says so. */

@@ -2,6 +2,7 @@ package io.matriarch.cli.internal.operation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.EventPrinter;
@@ -100,7 +101,12 @@ public final class OperationStory {
     /** {@code answer} with all events that have been printed. */
     AnswerBody soFar(AnswerBody answer) {
         return new AnswerBody(
-                answer.operation(), answer.sequence(), List.copyOf(told), Optional.empty(), answer.destroys());
+                answer.operation(),
+                answer.sequence(),
+                List.copyOf(told),
+                Optional.empty(),
+                answer.destroys(),
+                answer.plans());
     }
 
     private Optional<OperationEnd> endOf(OperationId operation, JsonNode event) {
@@ -128,5 +134,17 @@ public final class OperationStory {
 
     private static Instant time(JsonNode event) {
         return Instant.parse(event.path("at").asText());
+    }
+
+    /** Prints the plan or the result of a command that starts no operation. */
+    public static void tellAtOnce(PlannedCommand command, ServerClient server, ClusterName cluster, AnswerBody answer) {
+        var output = new MaintenanceOutput(
+                command.shell(), cluster, command.format().isJson(), command.isDryRun(), "it is done already");
+        if (command.isDryRun()) {
+            output.plan(answer);
+        } else {
+            new OperationStory(server, command.forText()).begin(answer);
+            output.result(answer, true);
+        }
     }
 }

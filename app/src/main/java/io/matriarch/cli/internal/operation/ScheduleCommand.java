@@ -1,21 +1,20 @@
 package io.matriarch.cli.internal.operation;
 
-import io.matriarch.cli.internal.client.ChangeCommand;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.cli.internal.client.ClientCommand;
 import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.CommandGroup;
-import io.matriarch.cli.internal.shell.DestroysText;
 import io.matriarch.cli.internal.shell.ExitCode;
 import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.cli.internal.shell.Table;
-import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.ScheduleBody;
+import io.matriarch.http.wire.WireJson;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -104,7 +103,7 @@ public final class ScheduleCommand extends CommandGroup {
                 "",
                 "JSON output is the array of the cancelled operations, as in `schedule list`."
             })
-    private static final class Cancel extends ChangeCommand {
+    private static final class Cancel extends PlannedCommand {
 
         @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
         @SuppressWarnings("NullAway.Init") // picocli fills it in
@@ -119,12 +118,6 @@ public final class ScheduleCommand extends CommandGroup {
 
         @Option(names = "--all", description = "Cancel all scheduled operations of the cluster.")
         private boolean all;
-
-        @Option(names = "--dry-run", description = "Show what would be cancelled, and change nothing.")
-        private boolean dryRun;
-
-        @Mixin
-        private final OutputOption output = new OutputOption();
 
         Cancel(Shell shell) {
             super(shell);
@@ -144,21 +137,28 @@ public final class ScheduleCommand extends CommandGroup {
                         "%d scheduled operations have an id that begins with '%s'; see matriarch schedule list %s"
                                 .formatted(chosen.size(), prefix, cluster));
             }
-            Consumer<String> lines = output.isJson() ? shell()::warn : shell()::say;
+            var json = WireJson.lenient().createArrayNode();
             for (var one : chosen) {
-                if (!dryRun) {
-                    server.delete(path(cluster) + "/" + one.id(), AnswerBody.class);
+                var answer = delete(server, path(cluster) + "/" + one.id());
+                forText()
+                        .say("%s the %s, due at %s"
+                                .formatted(
+                                        isDryRun() ? "dry run: would cancel" : "cancelled",
+                                        one.description(),
+                                        one.due()));
+                var entry = WireJson.lenient().<ObjectNode>valueToTree(one);
+                json.add(entry);
+                if (isDryRun()) {
+                    entry.set(
+                            "plans",
+                            WireJson.lenient().valueToTree(answer.plans().orElse(List.of())));
+                    show(answer);
                 }
-                lines.accept("%s the %s, due at %s"
-                        .formatted(dryRun ? "dry run: would cancel" : "cancelled", one.description(), one.due()));
             }
             if (chosen.isEmpty()) {
-                lines.accept("no operations are scheduled");
+                forText().say("no operations are scheduled");
             }
-            if (dryRun) {
-                lines.accept(DestroysText.NOTHING);
-            }
-            output.show(shell(), chosen, () -> {});
+            format().show(shell(), json, () -> {});
             return ExitCode.DONE;
         }
     }

@@ -5,6 +5,7 @@ import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.operation.MaintenanceOutput;
 import io.matriarch.cli.internal.operation.NoTerminate;
 import io.matriarch.cli.internal.operation.OperationCommand;
+import io.matriarch.cli.internal.operation.StartTime;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
@@ -58,7 +59,7 @@ public final class RestartCommand extends OperationCommand {
     private boolean abort;
 
     @Mixin
-    private final MaintenanceOptions options = new MaintenanceOptions();
+    private final StartTime start = new StartTime();
 
     @Mixin
     private final NoTerminate noTerminate = new NoTerminate();
@@ -73,22 +74,8 @@ public final class RestartCommand extends OperationCommand {
     }
 
     @Override
-    public boolean previews(ServerClient server) {
-        if (Stream.of(instance != null, rolling, abort).filter(given -> given).count() != 1) {
-            throw CliFailure.usage("give exactly one of INSTANCE, --rolling and --abort");
-        }
-        if (abort && hasOptions()) {
-            throw CliFailure.usage("--abort cannot be used with --pending, --at or --dry-run");
-        }
-        if (options.isDryRun()) {
-            output().orElseThrow().plan(begin(server));
-        }
-        return options.isDryRun();
-    }
-
-    @Override
-    public Optional<MaintenanceOutput> output() {
-        return Optional.of(options.output(shell(), cluster, "no restart is pending"));
+    public String nothingToDo() {
+        return "no restart is pending";
     }
 
     @Override
@@ -98,23 +85,32 @@ public final class RestartCommand extends OperationCommand {
 
     @Override
     public AnswerBody begin(ServerClient server) {
+        if (Stream.of(instance != null, rolling, abort).filter(given -> given).count() != 1) {
+            throw CliFailure.usage("give exactly one of INSTANCE, --rolling and --abort");
+        }
+        if (abort && hasOptions()) {
+            throw CliFailure.usage("--abort cannot be used with --pending or --at");
+        }
         if (abort) {
-            return server.post(Paths.cluster(cluster) + "/restart/abort", new NoBody(), AnswerBody.class);
+            return post(server, Paths.cluster(cluster) + "/restart/abort", new NoBody(), AnswerBody.class);
         }
         if (instance != null && !hasOptions()) {
-            return server.post(
-                    noTerminate.on(Paths.instance(cluster, instance) + "/restart"), new NoBody(), AnswerBody.class);
+            return post(
+                    server,
+                    noTerminate.on(Paths.instance(cluster, instance) + "/restart"),
+                    new NoBody(),
+                    AnswerBody.class);
         }
         var body = new RestartRequest(
                 Optional.ofNullable(instance).map(InstanceId::value),
                 Optional.of(rolling),
                 Optional.of(pending),
-                options.at(),
-                Optional.of(options.isDryRun()));
-        return server.post(noTerminate.on(Paths.cluster(cluster) + "/restart"), body, AnswerBody.class);
+                start.text(),
+                Optional.empty());
+        return post(server, noTerminate.on(Paths.cluster(cluster) + "/restart"), body, AnswerBody.class);
     }
 
     private boolean hasOptions() {
-        return pending || options.isDryRun() || options.at().isPresent();
+        return pending || start.text().isPresent();
     }
 }

@@ -37,6 +37,6 @@ public final class RotateCommand extends OperationCommand {
 
     @Override
     public AnswerBody begin(ServerClient server) {
-        return server.post(Paths.cluster(cluster) + "/rotate", new NoBody(), AnswerBody.class);
+        return post(server, Paths.cluster(cluster) + "/rotate", new NoBody(), AnswerBody.class);
     }
 }

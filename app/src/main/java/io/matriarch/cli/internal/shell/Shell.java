@@ -8,7 +8,23 @@ import java.util.Map;
 import java.util.Optional;
 
 /** What a command has around it: output, environment, time. */
-public record Shell(PrintWriter out, PrintWriter err, Map<String, String> environment, Ticker ticker, Sleeper sleeper) {
+public record Shell(
+        PrintWriter out,
+        PrintWriter err,
+        Map<String, String> environment,
+        Ticker ticker,
+        Sleeper sleeper,
+        Terminal terminal) {
+
+    /** Of a script. */
+    public Shell(PrintWriter out, PrintWriter err, Map<String, String> environment, Ticker ticker, Sleeper sleeper) {
+        this(out, err, environment, ticker, sleeper, Terminal.NONE);
+    }
+
+    /** The same with all output on stderr, for progress while stdout is kept for a result. */
+    public Shell onStderr() {
+        return new Shell(err, err, environment, ticker, sleeper, terminal);
+    }
 
     /** A line of the answer. Control characters in it are no business of the terminal. */
     public void say(String line) {

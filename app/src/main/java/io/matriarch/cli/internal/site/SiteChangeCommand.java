@@ -1,38 +1,33 @@
 package io.matriarch.cli.internal.site;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.matriarch.cli.internal.client.ChangeCommand;
 import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.DestroysText;
 import io.matriarch.cli.internal.shell.Durations;
 import io.matriarch.cli.internal.shell.ExitCode;
-import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.Parting;
+import io.matriarch.cli.internal.shell.PlanText;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.explain.internal.discard.DestructionBody;
+import io.matriarch.explain.internal.plan.PlanBody;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the commands that change the direction of a pair have in common. */
-abstract class SiteChangeCommand extends ChangeCommand {
+abstract class SiteChangeCommand extends PlannedCommand {
 
     static final String JSON_HELP =
-            "JSON output is {cluster, status, operation, token, plan, destroys, events}; status is dry-run, nothing-to-do, started or completed.";
+            "JSON output is {cluster, status, operation, token, plan, destroys, plans, events}; status is dry-run, nothing-to-do, started or completed.";
 
     private static final Duration POLL = Duration.ofMillis(500);
-
-    @Option(
-            names = "--dry-run",
-            description = "Show the plan, and change nothing. Exits with 1 if the command would be refused now.")
-    private boolean dryRun;
 
     @Option(
             names = "--timeout",
@@ -45,16 +40,14 @@ abstract class SiteChangeCommand extends ChangeCommand {
     @Option(names = "--no-wait", description = "Start the operation and return without waiting.")
     private boolean noWait;
 
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
     private final String action;
     private final Duration patience;
     private List<String> plan = List.of();
     private Optional<List<DestructionBody>> destroys = Optional.of(List.of());
     private List<String> printed = List.of();
+    private Optional<List<PlanBody>> plans = Optional.empty();
 
-    /** The JSON output. */
+    /** The JSON format(). */
     record Result(
             String cluster,
             String status,
@@ -62,6 +55,7 @@ abstract class SiteChangeCommand extends ChangeCommand {
             Optional<String> token,
             List<String> plan,
             Optional<List<DestructionBody>> destroys,
+            Optional<List<PlanBody>> plans,
             List<JsonNode> events) {}
 
     /** @param patience for how long a refusal that {@link #mayPass} is waited out */
@@ -73,7 +67,7 @@ abstract class SiteChangeCommand extends ChangeCommand {
 
     abstract ClusterName cluster();
 
-    abstract Object request(boolean preview);
+    abstract Object request();
 
     String path() {
         return Paths.site(cluster()) + "/" + action;
@@ -109,16 +103,14 @@ abstract class SiteChangeCommand extends ChangeCommand {
 
     final Shell progress() {
         var shell = shell();
-        return output.isJson() || printsToken()
-                ? new Shell(shell.err(), shell.err(), shell.environment(), shell.ticker(), shell.sleeper())
-                : shell;
+        return format().isJson() || printsToken() ? shell.onStderr() : shell;
     }
 
     @Override
     public final int run(ServerClient server) {
         var result = carryOut(server);
-        output.show(shell(), result, () -> {
-            if (dryRun) {
+        format().show(shell(), result, () -> {
+            if (isDryRun()) {
                 progress().say("dry run: would be accepted");
             } else if (result.status().equals("nothing-to-do")) {
                 progress().say("nothing to do: %s has done this already".formatted(cluster()));
@@ -133,17 +125,24 @@ abstract class SiteChangeCommand extends ChangeCommand {
         for (var first = true; ; first = false) {
             var issued = issuedToken(server);
             if (issued.isPresent()) {
-                if (dryRun) {
+                if (isDryRun()) {
                     progress().say(DestroysText.NOTHING);
                 }
                 return new Result(
-                        cluster().value(), "nothing-to-do", Optional.empty(), issued, List.of(), destroys, List.of());
+                        cluster().value(),
+                        "nothing-to-do",
+                        Optional.empty(),
+                        issued,
+                        List.of(),
+                        destroys,
+                        plans,
+                        List.of());
             }
             AnswerBody answer;
             try {
                 answer = send(server);
             } catch (CliFailure refusal) {
-                if (dryRun || !mayPass(refusal) || shell().isPast(deadline)) {
+                if (isDryRun() || !mayPass(refusal) || shell().isPast(deadline)) {
                     throw refusal;
                 }
                 if (first) {
@@ -152,8 +151,8 @@ abstract class SiteChangeCommand extends ChangeCommand {
                 shell().rest(POLL);
                 continue;
             }
-            answer.warning().ifPresent(warning -> shell().warn("matriarch: warning: " + warning));
-            return dryRun
+
+            return isDryRun()
                     ? new Result(
                             cluster().value(),
                             "dry-run",
@@ -161,6 +160,7 @@ abstract class SiteChangeCommand extends ChangeCommand {
                             Optional.empty(),
                             plan,
                             destroys,
+                            plans,
                             answer.events())
                     : await(server, answer);
         }
@@ -169,7 +169,8 @@ abstract class SiteChangeCommand extends ChangeCommand {
     /** A dry run goes first, because its refusal is no event in the journal. */
     private AnswerBody send(ServerClient server) {
         var path = path();
-        var preview = server.post(path, request(true), AnswerBody.class);
+        var preview = server.post(dryRunOf(path), request(), AnswerBody.class);
+        plans = preview.plans();
         plan = prepare(server, preview);
         destroys = preview.destroys();
         var lines = Stream.concat(plan.stream().map(line -> "plan: " + line), DestroysText.lines(destroys).stream())
@@ -178,7 +179,12 @@ abstract class SiteChangeCommand extends ChangeCommand {
             printed = lines;
             lines.forEach(progress()::say);
         }
-        return dryRun ? preview : server.post(path, request(false), AnswerBody.class);
+        if (isDryRun()) {
+            preview.warning().ifPresent(warning -> shell().warn("matriarch: warning: " + warning));
+            PlanText.lines(plans.orElse(List.of()), true).forEach(progress()::say);
+            return preview;
+        }
+        return post(server, path, request(), AnswerBody.class);
     }
 
     private Result await(ServerClient server, AnswerBody answer) {
@@ -204,6 +210,7 @@ abstract class SiteChangeCommand extends ChangeCommand {
                         .findFirst(),
                 plan,
                 destroys,
+                plans,
                 story.printed());
     }
 }

@@ -6,12 +6,12 @@ import io.matriarch.cli.internal.operation.NoTerminate;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.CommandGroup;
 import io.matriarch.cli.internal.shell.Shell;
-import io.matriarch.cluster.internal.site.SiteDecider;
 import io.matriarch.http.wire.AnswerBody;
-import io.matriarch.http.wire.DryRunRequest;
 import io.matriarch.http.wire.EventBody;
+import io.matriarch.http.wire.NoBody;
 import io.matriarch.http.wire.internal.SiteBody;
 import io.matriarch.http.wire.internal.SiteRequests;
+import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceRebuildStarted;
 import io.matriarch.protocol.event.SiteRoleChanged;
@@ -113,8 +113,8 @@ public final class SiteCommand extends CommandGroup {
         }
 
         @Override
-        Object request(boolean preview) {
-            return new SiteRequests.Planned(Optional.of(dropSlots), Optional.of(preview));
+        Object request() {
+            return new SiteRequests.Planned(Optional.of(dropSlots), Optional.empty());
         }
 
         @Override
@@ -178,8 +178,8 @@ public final class SiteCommand extends CommandGroup {
         }
 
         @Override
-        Object request(boolean preview) {
-            return new SiteRequests.Planned(Optional.of(dropSlots), Optional.of(preview));
+        Object request() {
+            return new SiteRequests.Planned(Optional.of(dropSlots), Optional.empty());
         }
 
         @Override
@@ -246,18 +246,16 @@ public final class SiteCommand extends CommandGroup {
         }
 
         @Override
-        Object request(boolean preview) {
+        Object request() {
             if (force && token != null) {
                 throw CliFailure.usage("give either --token or --force");
             }
-            return new SiteRequests.Promote(Optional.ofNullable(token), Optional.of(force), Optional.of(preview));
+            return new SiteRequests.Promote(Optional.ofNullable(token), Optional.of(force), Optional.empty());
         }
 
         @Override
         boolean mayPass(CliFailure refusal) {
-            return force
-                    ? refusal.sentence().contains(SiteDecider.STILL_WRITABLE)
-                    : token == null && refusal.isTemporary();
+            return force ? refusal.is(Refusal.NotReady.OTHER_SITE_WRITABLE) : token == null && refusal.isTemporary();
         }
 
         @Override
@@ -305,8 +303,8 @@ public final class SiteCommand extends CommandGroup {
         }
 
         @Override
-        Object request(boolean preview) {
-            return new SiteRequests.Refuse(token, Optional.of(preview));
+        Object request() {
+            return new SiteRequests.Refuse(token, Optional.empty());
         }
     }
 
@@ -339,8 +337,8 @@ public final class SiteCommand extends CommandGroup {
         }
 
         @Override
-        Object request(boolean preview) {
-            return new DryRunRequest(Optional.of(preview));
+        Object request() {
+            return new NoBody();
         }
 
         @Override

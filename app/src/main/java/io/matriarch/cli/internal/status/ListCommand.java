@@ -8,6 +8,7 @@ import io.matriarch.cli.internal.client.ClientCommand;
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.shell.ExitCode;
+import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.ClusterBody;
 import io.matriarch.http.wire.RowBody;
@@ -17,7 +18,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -30,7 +31,8 @@ import picocli.CommandLine.Parameters;
             "  matriarch list pg-test --output json",
             "",
             "JSON output is an array of {cluster, instance, host, port, role, state, timeline, lag_bytes, epoch}.",
-            "role is leader or replica; unknown values are null. A running server also has version and installed_version."
+            "role is leader or replica; unknown values are null. A running server also has version and installed_version.",
+            "An instance whose agent reports a problem has conditions: [{code, values, message}]."
         })
 public final class ListCommand extends ClientCommand {
 
@@ -43,14 +45,8 @@ public final class ListCommand extends ClientCommand {
             description = "Cluster name (default: all clusters).")
     private @Nullable ClusterName cluster;
 
-    @Option(names = "--output", paramLabel = "table|json", description = "Output format (default: ${DEFAULT-VALUE}).")
-    private Output output = Output.table;
-
-    /** The forms of the answer, as they are spelt on the command line. */
-    public enum Output {
-        table,
-        json
-    }
+    @Mixin
+    private final OutputOption output = new OutputOption();
 
     public ListCommand(Shell shell) {
         super(shell);
@@ -59,16 +55,13 @@ public final class ListCommand extends ClientCommand {
     @Override
     public int run(ServerClient server) {
         var rows = clusters(server).flatMap(body -> body.rows().stream()).toList();
-        switch (output) {
-            case json -> shell().say(json(rows).toPrettyString());
-            case table -> {
-                if (rows.isEmpty()) {
-                    shell().warn("no clusters found; create one with matriarch apply FILE");
-                } else {
-                    InstanceTable.lines(rows).forEach(shell()::say);
-                }
+        output.show(shell(), json(rows), () -> {
+            if (rows.isEmpty()) {
+                shell().warn("no clusters found; create one with matriarch apply FILE");
+            } else {
+                InstanceTable.lines(rows).forEach(shell()::say);
             }
-        }
+        });
         return ExitCode.DONE;
     }
 
@@ -94,6 +87,9 @@ public final class ListCommand extends ClientCommand {
                     .put("epoch", row.epoch());
             row.version().ifPresent(version -> node.put("version", version));
             row.installedVersion().ifPresent(version -> node.put("installed_version", version));
+            if (!row.conditions().isEmpty()) {
+                node.set("conditions", JSON.valueToTree(row.conditions()));
+            }
         }
         return array;
     }

@@ -4,15 +4,15 @@ import io.matriarch.cli.internal.client.ClientCommand;
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.shell.ExitCode;
+import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.cli.internal.shell.Table;
 import io.matriarch.http.wire.ServiceBody;
-import io.matriarch.http.wire.WireJson;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -30,8 +30,8 @@ public final class ServicesCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     private @Nullable ClusterName cluster;
 
-    @Option(names = "--output", paramLabel = "table|json", description = "Output format (default: ${DEFAULT-VALUE}).")
-    private ListCommand.Output output = ListCommand.Output.table;
+    @Mixin
+    private final OutputOption output = new OutputOption();
 
     public ServicesCommand(Shell shell) {
         super(shell);
@@ -40,21 +40,18 @@ public final class ServicesCommand extends ClientCommand {
     @Override
     public int run(ServerClient server) {
         var services = server.get(Paths.services(Objects.requireNonNull(cluster)), ServiceBody[].class);
-        switch (output) {
-            case json -> shell().say(WireJson.lenient().valueToTree(services).toPrettyString());
-            case table -> {
-                var table = new Table("SERVICE", "PORT", "LEADS TO", "MEMBERS", "CHECK");
-                for (var service : services) {
-                    table.add(
-                            service.service(),
-                            Integer.toString(service.port()),
-                            service.leadsTo().isEmpty() ? "none" : String.join(", ", service.leadsTo()),
-                            members(service),
-                            service.check());
-                }
-                table.lines().forEach(shell()::say);
+        output.show(shell(), services, () -> {
+            var table = new Table("SERVICE", "PORT", "LEADS TO", "MEMBERS", "CHECK");
+            for (var service : services) {
+                table.add(
+                        service.service(),
+                        Integer.toString(service.port()),
+                        service.leadsTo().isEmpty() ? "none" : String.join(", ", service.leadsTo()),
+                        members(service),
+                        service.check());
             }
-        }
+            table.lines().forEach(shell()::say);
+        });
         return ExitCode.DONE;
     }
 

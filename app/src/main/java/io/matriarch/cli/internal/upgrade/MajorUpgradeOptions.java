@@ -1,13 +1,13 @@
 package io.matriarch.cli.internal.upgrade;
 
 import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.operation.NoTerminate;
-import io.matriarch.cli.internal.rollout.MaintenanceOptions;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.http.wire.AnswerBody;
-import io.matriarch.http.wire.DryRunRequest;
 import io.matriarch.http.wire.MajorUpgradeRequest;
+import io.matriarch.http.wire.NoBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,7 +31,7 @@ final class MajorUpgradeOptions {
             names = "--fallback",
             paramLabel = "INSTANCE",
             description =
-                    "With --to: the standby that stays on the old version until --confirm (default: the last eligible one).")
+                    "With --to: the standby that stays on the old version until --finish (default: the last eligible one).")
     private @Nullable String fallback;
 
     @Option(
@@ -45,7 +45,7 @@ final class MajorUpgradeOptions {
     private boolean dropSlots;
 
     @Option(
-            names = "--confirm",
+            names = {"--finish", "--confirm"},
             description = "Finish a major upgrade: upgrade the fallback, and delete the old data directories.")
     private boolean confirm;
 
@@ -54,12 +54,9 @@ final class MajorUpgradeOptions {
             description = "Undo a major upgrade: promote the fallback. All writes since the upgrade are lost.")
     private boolean rollback;
 
-    @Option(names = "--yes", description = "Confirm --rollback.")
-    private boolean yes;
-
     /** Whether any of them was given: then the command is not about a minor upgrade. */
     boolean isGiven() {
-        return to != null || confirm || rollback || yes || hasDetails();
+        return to != null || confirm || rollback || hasDetails();
     }
 
     private boolean hasDetails() {
@@ -71,11 +68,8 @@ final class MajorUpgradeOptions {
         return to != null;
     }
 
-    AnswerBody begin(ServerClient server, ClusterName cluster, MaintenanceOptions common, NoTerminate noTerminate) {
-        if (common.at().isPresent()) {
-            throw CliFailure.usage("a major upgrade cannot be scheduled with --at");
-        }
-        var dryRun = common.isDryRun();
+    AnswerBody begin(PlannedCommand command, ServerClient server, ClusterName cluster, NoTerminate noTerminate) {
+        var dryRun = command.isDryRun();
         var path = Paths.cluster(cluster) + "/major-upgrade";
         if (Stream.of(to != null, confirm, rollback).filter(given -> given).count() != 1) {
             throw CliFailure.usage("a major upgrade takes exactly one of --to, --confirm and --rollback");
@@ -87,19 +81,24 @@ final class MajorUpgradeOptions {
                     Optional.of(noFallback),
                     Optional.of(dryRun),
                     Optional.of(dropSlots));
-            return server.post(noTerminate.on(path), request, AnswerBody.class);
+            return dryRun
+                    ? rehearse(command, server.post(noTerminate.on(path), request, AnswerBody.class))
+                    : command.post(server, noTerminate.on(path), request, AnswerBody.class);
         }
         if (hasDetails()) {
             throw CliFailure.usage(
                     "--fallback, --no-fallback and --drop-slots cannot be used with --confirm or --rollback");
         }
-        if (rollback && !yes && !dryRun) {
-            throw CliFailure.usage(
+        if (rollback) {
+            command.requireConsent(
                     "--rollback discards all writes since the upgrade; confirm with --yes, or use `matriarch abort`, which loses no commit");
         }
-        return server.post(
-                noTerminate.on(path + (confirm ? "/confirm" : "/rollback")),
-                new DryRunRequest(Optional.of(dryRun)),
-                AnswerBody.class);
+        return command.post(
+                server, noTerminate.on(path + (confirm ? "/confirm" : "/rollback")), new NoBody(), AnswerBody.class);
+    }
+
+    private static AnswerBody rehearse(PlannedCommand command, AnswerBody answer) {
+        answer.warning().ifPresent(warning -> command.shell().warn("matriarch: warning: " + warning));
+        return answer;
     }
 }

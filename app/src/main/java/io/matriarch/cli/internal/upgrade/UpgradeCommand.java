@@ -5,8 +5,9 @@ import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.operation.MaintenanceOutput;
 import io.matriarch.cli.internal.operation.NoTerminate;
 import io.matriarch.cli.internal.operation.OperationCommand;
-import io.matriarch.cli.internal.rollout.MaintenanceOptions;
+import io.matriarch.cli.internal.operation.StartTime;
 import io.matriarch.cli.internal.rollout.RestartCommand;
+import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.MinorUpgradeRequest;
@@ -29,11 +30,12 @@ import picocli.CommandLine.Parameters;
             "  matriarch upgrade pg-test --at 2027-01-31T02:00+01:00",
             "  matriarch upgrade pg-test --to 18 --dry-run",
             "  matriarch upgrade pg-test --to 18",
-            "  matriarch upgrade pg-test --confirm",
+            "  matriarch upgrade pg-test --finish",
             "  matriarch upgrade pg-test --rollback --dry-run",
             "",
             "Install the new packages on all hosts first. The standbys are restarted one at a time, then the primary after a switchover.",
-            "With --to, writes wait for pg_upgrade instead, and one standby stays on the old version until --confirm or --rollback.",
+            "With --to, writes wait for pg_upgrade instead, and one standby stays on the old version until --finish or --rollback.",
+            "With --to, --dry-run is a rehearsal: it is recorded, and DDL waits while it reads the schema.",
             MaintenanceOutput.JSON_HELP
         })
 public final class UpgradeCommand extends OperationCommand {
@@ -43,7 +45,7 @@ public final class UpgradeCommand extends OperationCommand {
     private ClusterName cluster;
 
     @Mixin
-    private final MaintenanceOptions options = new MaintenanceOptions();
+    private final StartTime start = new StartTime();
 
     @Mixin
     private final MajorUpgradeOptions major = new MajorUpgradeOptions();
@@ -62,19 +64,12 @@ public final class UpgradeCommand extends OperationCommand {
 
     @Override
     public boolean previews(ServerClient server) {
-        if (major.starts()) {
-            return false;
-        }
-        if (options.isDryRun()) {
-            output().orElseThrow().plan(begin(server));
-        }
-        return options.isDryRun();
+        return !major.starts() && super.previews(server);
     }
 
     @Override
-    public Optional<MaintenanceOutput> output() {
-        return Optional.of(
-                options.output(shell(), cluster, "every instance runs the version that is installed on its host"));
+    public String nothingToDo() {
+        return "every instance runs the version that is installed on its host";
     }
 
     @Override
@@ -85,9 +80,12 @@ public final class UpgradeCommand extends OperationCommand {
     @Override
     public AnswerBody begin(ServerClient server) {
         if (major.isGiven()) {
-            return major.begin(server, cluster, options, noTerminate);
+            if (start.text().isPresent()) {
+                throw CliFailure.usage("a major upgrade cannot be scheduled with --at");
+            }
+            return major.begin(this, server, cluster, noTerminate);
         }
-        var body = new MinorUpgradeRequest(options.at(), Optional.of(options.isDryRun()));
-        return server.post(noTerminate.on(Paths.cluster(cluster) + "/minor-upgrade"), body, AnswerBody.class);
+        var body = new MinorUpgradeRequest(start.text(), Optional.empty());
+        return post(server, noTerminate.on(Paths.cluster(cluster) + "/minor-upgrade"), body, AnswerBody.class);
     }
 }

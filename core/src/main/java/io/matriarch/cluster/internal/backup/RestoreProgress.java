@@ -1,8 +1,7 @@
 package io.matriarch.cluster.internal.backup;
 
-import io.matriarch.cluster.internal.common.Endings;
-
 import io.matriarch.cluster.internal.catalog.CatalogDecisions;
+import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.Observations;

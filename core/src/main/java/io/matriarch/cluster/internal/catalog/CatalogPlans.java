@@ -21,8 +21,7 @@ public final class CatalogPlans {
      */
     public static List<Destruction> ofApply(ClusterState state, ClusterSettings next, DriftReport drift) {
         var all = new ArrayList<Destruction>();
-        CatalogDecisions.drops(state, next, drift.findings())
-                .forEach(object -> all.add(new Destruction(kind(object), object.describe())));
+        CatalogDecisions.drops(state, next, drift.findings()).forEach(object -> all.add(destruction(object)));
         for (var difference : drift.differences()) {
             var parts = difference.split(": ", 2);
             var statements = parts[parts.length - 1];
@@ -57,12 +56,13 @@ public final class CatalogPlans {
                 && !statement.endsWith("\" PASSWORD ...");
     }
 
-    private static Destruction.Kind kind(CatalogObject object) {
-        return switch (object.kind()) {
+    public static Destruction destruction(CatalogObject object) {
+        var kind = switch (object.kind()) {
             case EXTENSION -> Destruction.Kind.EXTENSION;
             case SCHEMA -> Destruction.Kind.SCHEMA;
             case DATABASE -> Destruction.Kind.DATABASE;
             case ROLE -> Destruction.Kind.ROLE;
         };
+        return new Destruction(kind, object.describe());
     }
 }

@@ -1,17 +1,16 @@
 package io.matriarch.cluster.internal.common;
 
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.cluster.InstanceTask;
-import io.matriarch.protocol.event.InstanceTaskFailed;
-import io.matriarch.protocol.event.TaskKind;
-
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.Operation.Ending;
+import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
+import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -32,7 +31,8 @@ public final class Endings {
     /** What stays of a change of leader that ends now, to be appended to a reason; mostly empty. */
     public static String left(LeadershipChange change) {
         return switch (change) {
-            case LeadershipChange.Failover c when c.restored().isPresent() ->
+            case LeadershipChange.Failover c
+            when c.restored().isPresent() ->
                 "; %s may already have switched to the restored data, and then keeps the previous directory as data.before-restore-*"
                         .formatted(c.to());
             case LeadershipChange.Switchover c when !c.isBeingPrepared() -> "; " + afterShutdown(c.from());

@@ -15,6 +15,7 @@ import io.matriarch.protocol.event.TerminationDecided;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.ClosedPrimary;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.drain.ClientsReport.Phase;
 import io.matriarch.protocol.internal.drain.DrainOrder;
@@ -207,9 +208,11 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     }
 
     private boolean findsServerClosed(InstanceId witness) {
-        return context.seen().node(witness).word().stream()
-                .flatMap(report -> report.troubles().stream())
-                .anyMatch(text -> ClosedPrimary.in(text, instance).isPresent());
+        return context.seen()
+                .node(witness)
+                .word()
+                .flatMap(report -> ClosedPrimary.in(Condition.in(report), instance))
+                .isPresent();
     }
 
     /** The steps of a rollout have its prohibition, except for a switchover that flees a fault. */

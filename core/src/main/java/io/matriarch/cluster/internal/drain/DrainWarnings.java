@@ -1,6 +1,5 @@
 package io.matriarch.cluster.internal.drain;
 
-import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -16,29 +15,14 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Names the long transactions that an operation is going to wait for. A dry run gets the same warning. */
+/** Names the long transactions that an operation is going to wait for.  */
 public final class DrainWarnings {
 
     private static final OperationId PLANNED = new OperationId("planned");
 
     private DrainWarnings() {}
-
-    public static CommandAnswer added(DecisionContext before, CommandAnswer answer) {
-        return answer instanceof CommandAnswer.Accepted accepted ? on(before, accepted) : answer;
-    }
-
-    public static CommandAnswer.Accepted on(DecisionContext before, CommandAnswer.Accepted answer) {
-        var warnings = of(
-                before,
-                answer.events().stream().map(CommandAnswer.Recorded::event).toList());
-        return warnings.isEmpty()
-                ? answer
-                : answer.warning(Stream.concat(answer.warning().stream(), warnings.stream())
-                        .collect(Collectors.joining("; ")));
-    }
 
     /** @param events those that start the operation */
     public static List<String> of(DecisionContext before, List<ClusterEvent> events) {

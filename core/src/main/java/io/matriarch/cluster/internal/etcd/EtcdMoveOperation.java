@@ -88,7 +88,8 @@ public record EtcdMoveOperation(DecisionContext context, EtcdMove move) implemen
     /** For an etcd that does not answer. At most one of the two grants the leader key, whatever the journal says. */
     @Override
     public Optional<Ending> force() {
-        var left = "; keep both etcd clusters running, because the cluster may still move until the previous inventory is applied";
+        var left =
+                "; keep both etcd clusters running, because the cluster may still move until the previous inventory is applied";
         return Optional.of(Ending.atOnce(
                         "no commit" + left, ended(false, "was aborted without a cancellation in etcd" + left)))
                 .filter(_ -> move.phase() == Phase.CANCELLING);

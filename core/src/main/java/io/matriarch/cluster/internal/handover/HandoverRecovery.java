@@ -1,7 +1,5 @@
 package io.matriarch.cluster.internal.handover;
 
-import io.matriarch.protocol.internal.condition.OlderSentences;
-
 import io.matriarch.cluster.HandoverProgress;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation.Ending;
@@ -26,6 +24,7 @@ import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.condition.OlderSentences;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.matriarch.cluster.internal.host;
 import io.matriarch.cluster.Streaming;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.cluster.internal.common.NeededStandbys;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Membership;
-import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
@@ -36,7 +36,7 @@ record HostNeed(DecisionContext context, InstanceState member) {
             primary = successor.get();
             standbys.remove(primary);
         }
-        if (state.isQuorum() && member.spec().mayAcknowledge() && !areEnough(primary, standbys)) {
+        if (state.isQuorum() && member.spec().mayAcknowledge() && !NeededStandbys.areEnough(state, primary, standbys)) {
             return Optional.of("without %s, commits of %s would %s"
                     .formatted(
                             member.id(),
@@ -63,14 +63,6 @@ record HostNeed(DecisionContext context, InstanceState member) {
         return context.state().instances().values().stream()
                 .noneMatch(
                         other -> !other.id().equals(member.id()) && other.spec().mayLead());
-    }
-
-    private boolean areEnough(InstanceId primary, List<InstanceId> standbys) {
-        var state = context.state();
-        var able = standbys.stream()
-                .filter(id -> state.instance(id).orElseThrow().spec().mayAcknowledge())
-                .toList();
-        return state.standbysOf(Zones.of(state).synchronousFor(primary, able)).count(able) > 0;
     }
 
     private boolean staysAndStreams(InstanceId id) {

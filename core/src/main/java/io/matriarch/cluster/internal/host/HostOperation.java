@@ -117,7 +117,8 @@ public record HostOperation(List<HostProgress> hosts) implements Operation {
     }
 
     private Ending ending(boolean force, String loses) {
-        var successor = work().order().successor()
+        var successor = work().order()
+                .successor()
                 .filter(id -> hosts.getFirst().context().state().instance(id).isPresent())
                 .map("; %s stays a member"::formatted);
         return new Ending(

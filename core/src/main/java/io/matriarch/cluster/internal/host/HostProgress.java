@@ -21,6 +21,7 @@ import io.matriarch.protocol.event.HostWorkChanged;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.host.HostWork.Phase;
 import io.matriarch.protocol.internal.host.Software;
@@ -29,7 +30,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The steps of {@code work} that its cluster takes by itself. It asks for none during a leader change. */
@@ -44,8 +44,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     /** A shorter break of another member does not end a maintenance. */
     private static final Duration BEFORE_RECALL = Duration.ofSeconds(5);
 
-    private static final Pattern BROKEN_PROXY =
-            Pattern.compile("(haproxy|pgbouncer|pgbouncer-leader):? (?!is not installed)");
+    private static final List<String> PROXIES = List.of("haproxy", "pgbouncer", "pgbouncer-leader");
 
     /** Comes before all other decisions, which rest on it. */
     public static Optional<ClusterEvent> software(ClusterState state, Observations seen, Instant now) {
@@ -246,8 +245,8 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
 
     /** A patch that breaks a proxy must not reach the next host. A host may run without one installed. */
     private static boolean servesClients(AgentReport report) {
-        return report.troubles().stream()
-                .noneMatch(trouble -> BROKEN_PROXY.matcher(trouble).lookingAt());
+        return Condition.in(report).stream()
+                .noneMatch(one -> one.is(Condition.Code.SIDECAR_FAILING) && PROXIES.contains(one.subject()));
     }
 
     private Optional<InstanceState> successor() {

@@ -12,6 +12,7 @@ import io.matriarch.failover.Room;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.internal.ClosedPrimary;
 import io.matriarch.protocol.internal.catalog.CatalogState;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.spec.Schedule;
 import java.time.Duration;
@@ -86,9 +87,8 @@ public final class Idleness {
                         .filter(report -> report.ailment().isEmpty()
                                 && report.appeal().isEmpty()
                                 && report.probe().isEmpty())
-                        .filter(report -> report.troubles().stream()
-                                .allMatch(trouble ->
-                                        ClosedPrimary.in(trouble, leader).isEmpty()))
+                        .filter(report ->
+                                ClosedPrimary.in(Condition.in(report), leader).isEmpty())
                         .isPresent();
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.cluster.internal.rollout;
 
-import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
@@ -18,22 +17,10 @@ import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import java.util.Optional;
 
-/** Says when an operation is going to block commits in quorum mode. A dry run gets the same warning. */
+/** Says when an operation is going to block commits in quorum mode.  */
 public final class CommitWarning {
 
     private CommitWarning() {}
-
-    public static CommandAnswer added(ClusterState before, CommandAnswer answer) {
-        return answer instanceof CommandAnswer.Accepted accepted ? on(before, accepted) : answer;
-    }
-
-    public static CommandAnswer.Accepted on(ClusterState before, CommandAnswer.Accepted answer) {
-        return answer.events().stream()
-                .flatMap(recorded -> of(before, recorded.event()).stream())
-                .findFirst()
-                .map(answer::warning)
-                .orElse(answer);
-    }
 
     /** For the event that starts an operation. */
     public static Optional<String> of(ClusterState before, ClusterEvent event) {

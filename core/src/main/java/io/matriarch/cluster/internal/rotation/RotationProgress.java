@@ -137,7 +137,8 @@ public final class RotationProgress {
                 failure.isPresent()
                         ? new PasswordRotationAbandoned(
                                 step.operation(),
-                                "%s: %s; its agent keeps trying, and until then each role may have its old or its new password".formatted(primary, failure.get()),
+                                "%s: %s; its agent keeps trying, and until then each role may have its old or its new password"
+                                        .formatted(primary, failure.get()),
                                 now)
                         : new PasswordRotationCompleted(step.operation(), pending, now));
     }

@@ -1,9 +1,9 @@
 package io.matriarch.cluster.internal.site;
 
-import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
@@ -84,7 +84,8 @@ record SiteChecks(SiteView view) {
                 .filter(id -> !view.streams(id))
                 .forEach(id -> reasons.add("%s does not stream from %s".formatted(id, view.leader())));
         // A function whose library is long gone at both sites must not prevent the switch.
-        var software = view.state().instance(view.leader()).orElseThrow().hostOrNone().software();
+        var software =
+                view.state().instance(view.leader()).orElseThrow().hostOrNone().software();
         software.ignoring(Software.Missing.LIBRARY)
                 .unlikeItsData()
                 .forEach(what -> reasons.add(view.leader() + " " + what + " (docs/patching.md)"));

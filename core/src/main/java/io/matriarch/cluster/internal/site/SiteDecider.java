@@ -20,9 +20,6 @@ import java.util.stream.Stream;
 /** Decides the {@code site} commands. */
 public final class SiteDecider {
 
-    /** In the refusal of a forced promotion. After a disaster it can rest on a report that is a few seconds old. */
-    public static final String STILL_WRITABLE = "still accepts writes";
-
     private final SiteView view;
     private final SiteSteps steps;
     private final ClusterState state;
@@ -106,11 +103,9 @@ public final class SiteDecider {
                     new Refusal.NothingToDo("%s is the writable site already".formatted(state.name())));
         }
         if (view.peerPrimary().isPresent()) {
-            return notReady("%s %s on %s; use `matriarch site switchover`, or `matriarch site demote` there"
-                    .formatted(
-                            view.peer(),
-                            STILL_WRITABLE,
-                            view.peerPrimary().get().address()));
+            return peerMayWrite(
+                    "%s still accepts writes on %s; use `matriarch site switchover`, or `matriarch site demote` there"
+                            .formatted(view.peer(), view.peerPrimary().get().address()));
         }
         var isForced = switch (request.force()) {
             case NEVER -> false;
@@ -127,12 +122,9 @@ public final class SiteDecider {
                             .formatted(view.peer(), state.name(), new SiteLag(view).possibleLoss()));
         }
         if (view.unansweringSender().isPresent()) {
-            return notReady(
-                    "%s probably %s: %s answers no query, but sends WAL; stop that server, or cut it off from this site"
-                            .formatted(
-                                    view.peer(),
-                                    STILL_WRITABLE,
-                                    view.unansweringSender().get()));
+            return peerMayWrite(
+                    "%s probably still accepts writes: %s answers no query, but sends WAL; stop that server, or cut it off from this site"
+                            .formatted(view.peer(), view.unansweringSender().get()));
         }
         if (!view.isSteady()) {
             return notReady("its leader %s is unhealthy, or etcd is unreachable".formatted(view.leader()));
@@ -143,8 +135,8 @@ public final class SiteDecider {
                         .filter(site -> site.servers().size() + site.problems().size()
                                 >= Set.copyOf(view.pair().get().hosts()).size())
                         .isEmpty()) {
-            return notReady("the agent of %s has not reported whether %s %s"
-                    .formatted(view.leader(), view.peer(), STILL_WRITABLE));
+            return peerMayWrite("the agent of %s has not reported whether %s still accepts writes"
+                    .formatted(view.leader(), view.peer()));
         }
         var running = state.siteSwitch()
                 .orElseGet(() -> steps.begun(view.context().ids().next(), Phase.PROMOTING, false));
@@ -253,5 +245,10 @@ public final class SiteDecider {
 
     private static Decision through(SiteSwitch running, List<ClusterEvent> events) {
         return new Decision.Accepted(Optional.of(running.operation()), events);
+    }
+
+    private Decision peerMayWrite(String why) {
+        return new Decision.Refused(
+                new Refusal.NotReady(state.name(), why, Optional.of(Refusal.NotReady.OTHER_SITE_WRITABLE)));
     }
 }

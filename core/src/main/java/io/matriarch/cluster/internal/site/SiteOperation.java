@@ -110,19 +110,25 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
         var standby = "; this site stays the standby of " + peer;
         return switch (running.phase()) {
             case CHECKPOINT, STOPPING ->
-                Optional.of(Ending.atOnce("no commit" + steps.left(running), steps.cancelled(running, Ending.BY_OPERATOR)));
+                Optional.of(
+                        Ending.atOnce("no commit" + steps.left(running), steps.cancelled(running, Ending.BY_OPERATOR)));
             case REJOINING ->
                 Optional.of(Ending.atOnce(
-                        "nothing" + standby + ", and its members go on connecting", steps.aborted(running, Ending.BY_OPERATOR + standby)));
+                        "nothing" + standby + ", and its members go on connecting",
+                        steps.aborted(running, Ending.BY_OPERATOR + standby)));
             case DEMOTED ->
-                Optional.of(Ending.through(id(), List.of(steps.withdraw(running, Ending.BY_OPERATOR)),
-                        "nothing; this site becomes writable once %s refuses the token, or its standby if that is promoted first".formatted(peer)))
+                Optional.of(Ending.through(
+                                id(),
+                                List.of(steps.withdraw(running, Ending.BY_OPERATOR)),
+                                "nothing; this site becomes writable once %s refuses the token, or its standby if that is promoted first"
+                                        .formatted(peer)))
                         .filter(_ -> running.coordinated());
             case CATCHING_UP ->
                 running.token()
                         .filter(_ -> view().record().role() == SiteRole.STANDBY)
-                        .map(token ->
-                                new Ending(Optional.empty(), steps.refuse(token, Ending.BY_OPERATOR + standby),
+                        .map(token -> new Ending(
+                                Optional.empty(),
+                                steps.refuse(token, Ending.BY_OPERATOR + standby),
                                 "nothing" + standby + ", which can resume writes once it sees the refusal"));
             case WITHDRAWING, FOLLOWING, PROMOTING -> Optional.empty();
         };
@@ -136,7 +142,8 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
                 Optional.of(Ending.through(
                         id(),
                         steps.resumeByForce(running),
-                        "all that %s has committed, if it was promoted; this site becomes writable again".formatted(view().peer())));
+                        "all that %s has committed, if it was promoted; this site becomes writable again"
+                                .formatted(view().peer())));
             case PROMOTING ->
                 Optional.of(Ending.atOnce(
                         "the commits that the next primary lacks" + SiteSteps.STAYS_WRITABLE,

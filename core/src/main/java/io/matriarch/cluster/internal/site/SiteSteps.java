@@ -1,8 +1,7 @@
 package io.matriarch.cluster.internal.site;
 
-import io.matriarch.cluster.internal.common.Endings;
-
 import io.matriarch.cluster.RunningOperations;
+import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Membership;
@@ -68,7 +67,8 @@ record SiteSteps(SiteView view) {
 
     /** What stays of such a switch, to be appended to a reason. */
     String left(SiteSwitch running) {
-        return STAYS_WRITABLE + (running.phase() == Phase.STOPPING ? ", but " + Endings.afterShutdown(view.leader()) : "");
+        return STAYS_WRITABLE
+                + (running.phase() == Phase.STOPPING ? ", but " + Endings.afterShutdown(view.leader()) : "");
     }
 
     ClusterEvent role(SiteRecord record, String reason) {

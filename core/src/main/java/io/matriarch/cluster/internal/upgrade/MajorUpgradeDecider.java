@@ -68,7 +68,7 @@ public final class MajorUpgradeDecider {
                         DecisionContext.preview(state, seen, now),
                         Requested.UPGRADE,
                         other -> !(other instanceof UpgradeOperation))
-                .map(refusal -> refusal instanceof Refusal.NotReady(var _, var why) ? why : refusal.sentence())
+                .map(refusal -> refusal instanceof Refusal.NotReady(var _, var why, var _) ? why : refusal.sentence())
                 .ifPresent(reasons::add);
         if (seen.key() instanceof LeaderKey.Unknown) {
             reasons.add("etcd is unreachable");

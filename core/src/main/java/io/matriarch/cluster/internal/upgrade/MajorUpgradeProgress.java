@@ -1,10 +1,9 @@
 package io.matriarch.cluster.internal.upgrade;
 
-import io.matriarch.cluster.internal.common.Endings;
-
 import io.matriarch.cluster.Reaction;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.cluster.internal.common.MemberNames;
 import io.matriarch.cluster.internal.drain.Drain;
@@ -81,7 +80,8 @@ public final class MajorUpgradeProgress {
         }
         if (phase == UpgradePhase.STOPPING) {
             var primary = state.majorUpgrade().orElseThrow().plan().primary();
-            return Optional.of(new OfflineUpgrade(state, seen, now, ids).giveUp(why + "; " + Endings.afterShutdown(primary)));
+            return Optional.of(
+                    new OfflineUpgrade(state, seen, now, ids).giveUp(why + "; " + Endings.afterShutdown(primary)));
         }
         return phase == UpgradePhase.UPGRADING || phase == UpgradePhase.LINKING
                 ? Optional.of(new OfflineUpgrade(state, seen, now, ids).abort(why))

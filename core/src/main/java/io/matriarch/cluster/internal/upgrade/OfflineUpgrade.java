@@ -1,7 +1,5 @@
 package io.matriarch.cluster.internal.upgrade;
 
-import io.matriarch.protocol.internal.condition.OlderSentences;
-
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.common.LostHosts;
@@ -23,6 +21,7 @@ import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.condition.OlderSentences;
 import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradePhase;
@@ -470,7 +469,9 @@ final class OfflineUpgrade {
 
     private UpgradeMove restartOn(InstanceId id, Timeline timeline) {
         // A member that still has a mismatch as its result afterwards is cloned.
-        var keeping = upgrade.clonesDiffering().orElseGet(() -> OlderSentences.clonesDiffering(upgrade.failure().orElse("")))
+        var keeping = upgrade.clonesDiffering()
+                        .orElseGet(() ->
+                                OlderSentences.clonesDiffering(upgrade.failure().orElse("")))
                 ? List.<InstanceId>of()
                 : differing();
         return move(UpgradePhase.RESTARTING)

@@ -1,7 +1,5 @@
 package io.matriarch.cluster.internal.upgrade;
 
-import java.util.ArrayList;
-
 import io.matriarch.cluster.internal.Admission;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
@@ -27,6 +25,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -209,8 +208,11 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
             steps.add("a full backup" + (phase == UpgradePhase.BACKUP ? ", unless the running one completes" : ""));
         }
         return (steps.isEmpty() ? "" : "; left to you: " + String.join(", ", steps))
-                + upgrade.plan().fallback()
-                        .filter(id -> upgrade.holds(id) && LostHosts.isUntouched(upgrade, id) && !upgrade.orders().containsKey(id))
+                + upgrade.plan()
+                        .fallback()
+                        .filter(id -> upgrade.holds(id)
+                                && LostHosts.isUntouched(upgrade, id)
+                                && !upgrade.orders().containsKey(id))
                         .map("; the fallback %s stays stopped until you confirm or roll back"::formatted)
                         .orElse("");
     }

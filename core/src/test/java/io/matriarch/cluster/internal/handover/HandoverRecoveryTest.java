@@ -1,19 +1,18 @@
 package io.matriarch.cluster.internal.handover;
 
-import io.matriarch.cluster.internal.DecisionContext;
-import io.matriarch.protocol.event.HandoverKind;
-import io.matriarch.cluster.HandoverProgress;
-import io.matriarch.protocol.event.HandoverProgressed;
-import io.matriarch.protocol.event.HandoverStarted;
-import io.matriarch.protocol.event.HandoverStep;
-import java.util.List;
-import io.matriarch.protocol.id.OperationId;
-import java.util.Optional;
-
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cluster.HandoverProgress;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.protocol.event.HandoverKind;
+import io.matriarch.protocol.event.HandoverProgressed;
+import io.matriarch.protocol.event.HandoverStarted;
+import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.testing.Scene;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class HandoverRecoveryTest {
@@ -32,14 +31,18 @@ class HandoverRecoveryTest {
 
         assertThat(scene.state().handover().orElseThrow().primaryLost()).contains(true);
         assertThat(canBeForced("reworded", Optional.of(true))).isTrue();
-        assertThat(canBeForced("the primary is unreachable or stopped: no route to host", Optional.empty())).isTrue();
+        assertThat(canBeForced("the primary is unreachable or stopped: no route to host", Optional.empty()))
+                .isTrue();
         assertThat(canBeForced("no route to host", Optional.empty())).isFalse();
     }
 
     private boolean canBeForced(String problem, Optional<Boolean> primaryLost) {
         var state = scene.state()
-                .evolve(new HandoverProgressed(RELEASE, STEP, Optional.empty(), Optional.of(problem), scene.now(), primaryLost));
-        return new HandoverRecovery(DecisionContext.preview(state, scene.seen(), scene.now()), state.handover().orElseThrow())
+                .evolve(new HandoverProgressed(
+                        RELEASE, STEP, Optional.empty(), Optional.of(problem), scene.now(), primaryLost));
+        return new HandoverRecovery(
+                        DecisionContext.preview(state, scene.seen(), scene.now()),
+                        state.handover().orElseThrow())
                 .withoutPrimary()
                 .isPresent();
     }

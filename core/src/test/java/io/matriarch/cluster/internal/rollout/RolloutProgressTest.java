@@ -125,7 +125,8 @@ class RolloutProgressTest {
         assertThat(last(scene.react()))
                 .isInstanceOfSatisfying(
                         RolloutAbandoned.class,
-                        end -> assertThat(end.reason()).contains("work_mem = 'a lot'", "pg-test-3", "invalid value", "restarted no member"));
+                        end -> assertThat(end.reason())
+                                .contains("work_mem = 'a lot'", "pg-test-3", "invalid value", "restarted no member"));
         assertThat(scene.recorded()).noneMatch(InstanceTaskStarted.class::isInstance);
     }
 
@@ -219,7 +220,13 @@ class RolloutProgressTest {
                         state, state.leader().orElseThrow(), scene.seen(), scene.now(), () -> new OperationId("none")))
                 .singleElement()
                 .isInstanceOfSatisfying(
-                        RolloutAbandoned.class, end -> assertThat(end.reason()).contains("pg-test-1", "no checkpoint", "restarted: pg-test-2, pg-test-3;", "parameters stay declared"));
+                        RolloutAbandoned.class,
+                        end -> assertThat(end.reason())
+                                .contains(
+                                        "pg-test-1",
+                                        "no checkpoint",
+                                        "restarted: pg-test-2, pg-test-3;",
+                                        "parameters stay declared"));
     }
 
     @Test

@@ -1,8 +1,5 @@
 package io.matriarch.cluster.internal.upgrade;
 
-import io.matriarch.protocol.event.MajorUpgradeAdvanced;
-import org.jspecify.annotations.Nullable;
-
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +19,7 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.event.InstanceRemoved;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.MajorUpgradeEnded;
 import io.matriarch.protocol.event.MajorUpgradeStepEnded;
 import io.matriarch.protocol.event.RevocationStarted;
@@ -41,6 +39,7 @@ import io.matriarch.testing.Scene;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -243,7 +242,8 @@ final class MajorUpgradeProgressTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"reworded, true, true", "'pg-test-3 will be cloned, upgrade again after that', , true", "other, , false"})
+    @CsvSource({"reworded, true, true", "'pg-test-3 will be cloned, upgrade again after that', , true", "other, , false"
+    })
     void anAbortClonesByItsFlagOrByTheFailureInAnOlderJournal(String failure, @Nullable Boolean flag, boolean clones) {
         var agents = started(false);
         agents.mismatching.add("VERIFY 3");
@@ -253,9 +253,18 @@ final class MajorUpgradeProgressTest {
 
         // The state keeps an operation's first failure, so an event of another operation has to come between.
         for (var operation : List.of(new OperationId("other"), abort.operation())) {
-        scene.happened(new MajorUpgradeAdvanced(
-                operation, abort.phase(), abort.epoch(), abort.held(), abort.orders(), abort.summary(),
-                abort.endOfWal(), Optional.of(failure), abort.primary(), abort.at(), Optional.ofNullable(flag)));
+            scene.happened(new MajorUpgradeAdvanced(
+                    operation,
+                    abort.phase(),
+                    abort.epoch(),
+                    abort.held(),
+                    abort.orders(),
+                    abort.summary(),
+                    abort.endOfWal(),
+                    Optional.of(failure),
+                    abort.primary(),
+                    abort.at(),
+                    Optional.ofNullable(flag)));
         }
 
         assertThat(agents.run().cloned.contains(3)).isEqualTo(clones);

@@ -1,24 +1,21 @@
 package io.matriarch.lease.internal.admin;
 
-import java.util.ArrayList;
-import java.util.function.Predicate;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.AuthEnableRequest;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthRoleAddRequest;
+import io.etcd.jetcd.api.AuthRoleGetRequest;
 import io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
 import io.etcd.jetcd.api.AuthUserAddRequest;
-import io.etcd.jetcd.api.AuthRoleGetRequest;
 import io.etcd.jetcd.api.AuthUserGetRequest;
-import io.etcd.jetcd.api.AuthUserListRequest;
-import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
+import io.etcd.jetcd.api.AuthUserListRequest;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.MemberAddRequest;
 import io.etcd.jetcd.api.MemberListRequest;
@@ -40,10 +37,12 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /**
  * Administrative requests to one member of etcd. They use gRPC, because the JSON gateway refuses certificates with a common name once
@@ -211,7 +210,8 @@ public final class EtcdAdmin implements AutoCloseable {
                     .getPermList());
         }
         return key -> permissions.stream()
-                .anyMatch(one -> one.getPermType() != Permission.Type.READ && covers(one, ByteString.copyFromUtf8(key)));
+                .anyMatch(
+                        one -> one.getPermType() != Permission.Type.READ && covers(one, ByteString.copyFromUtf8(key)));
     }
 
     private static boolean covers(Permission permission, ByteString key) {

@@ -6,6 +6,7 @@ import io.matriarch.agent.internal.access.RoleCatalog;
 import io.matriarch.agent.internal.access.RuleFiles;
 import io.matriarch.agent.internal.access.ServiceGaps;
 import io.matriarch.agent.postgres.AccessRules;
+import io.matriarch.cluster.LiveInputs;
 import io.matriarch.inventory.ApplyPlan;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.Inventory;
@@ -17,6 +18,7 @@ import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -49,29 +51,29 @@ public final class AccessNotices {
 
     /**
      * @param current every cluster that was ever registered, whatever its lifecycle
-     * @param conditions what their agents report
+     * @param reported the roles that get past a rule, by their agents
      */
     public static Inventory decided(
-            Inventory inventory, Map<ClusterName, ClusterState> current, Map<ClusterName, List<String>> conditions) {
+            Inventory inventory, Map<ClusterName, ClusterState> current, Map<ClusterName, List<String>> reported) {
         var clusters = new TreeMap<ClusterName, DeclaredCluster>();
         var notices = new ArrayList<>(inventory.notices());
         inventory.clusters().forEach((name, declared) -> {
             clusters.put(name, inForce(declared));
             // First, because the command line shows only so many.
             Optional.ofNullable(current.get(name))
-                    .flatMap(state -> transition(declared.spec(), state, conditions.getOrDefault(name, List.of())))
+                    .flatMap(state -> transition(declared.spec(), state, reported.getOrDefault(name, List.of())))
                     .ifPresent(sentence -> notices.addFirst(notice(name, sentence)));
             gaps(declared.spec()).forEach(sentence -> notices.add(notice(name, sentence)));
         });
         return new Inventory(inventory.file(), clusters, inventory.etcdEndpoints(), notices);
     }
 
-    private static Optional<String> transition(ClusterSpec declared, ClusterState state, List<String> conditions) {
+    private static Optional<String> transition(ClusterSpec declared, ClusterState state, List<String> reported) {
         if (!isBehind(state)) {
             return Optional.empty();
         }
         var lost = losing(declared, state);
-        var others = new TreeSet<>(reported(conditions));
+        var others = new TreeSet<>(reported);
         others.removeAll(lost);
         others.removeAll(bypassing(state, List.of()));
         return Optional.of("PgBouncer follows the access rules and locked roles from now on; "
@@ -114,27 +116,22 @@ public final class AccessNotices {
     }
 
     /** Who gets past a rule now, by the declaration and by the agents' conditions. */
-    public static SortedSet<String> bypassing(ClusterState state, List<String> conditions) {
+    public static SortedSet<String> bypassing(ClusterState state, List<String> reported) {
         var roles = new TreeSet<String>();
         if (isBehind(state)) {
             var instances = state.instances().values().stream().map(InstanceState::spec);
             roles.addAll(lost(state.settings(), instances.toList()));
-            roles.addAll(reported(conditions));
+            roles.addAll(reported);
         }
         return roles;
     }
 
-    /** Whether an agent's condition says that somebody gets past a rule. */
-    public static boolean isBypass(String condition) {
-        return condition.contains(": " + LostAccess.CONDITION);
-    }
-
     /** The agents also know undeclared roles, and the rules that a server was adopted with. */
-    private static List<String> reported(List<String> conditions) {
-        return conditions.stream()
-                .filter(AccessNotices::isBypass)
-                .map(text -> text.substring(text.indexOf(LostAccess.CONDITION) + LostAccess.CONDITION.length()))
-                .flatMap(names -> Stream.of(names.split(", ", -1)))
+    public static List<String> reported(LiveInputs live) {
+        return live.reported().stream()
+                .flatMap(all -> all.values().stream().flatMap(List::stream))
+                .filter(condition -> condition.is(Condition.Code.ACCESS_RULE_BYPASSED))
+                .flatMap(condition -> condition.list(LostAccess.ROLES).stream())
                 .toList();
     }
 

@@ -1,10 +1,9 @@
 package io.matriarch.fleet.internal.host;
 
-import java.util.List;
-import java.util.Optional;
-
 import io.matriarch.cluster.internal.host.FleetHost;
 import io.matriarch.protocol.id.OperationId;
+import java.util.List;
+import java.util.Optional;
 
 /** Runs the maintenance program of hosts, and lists their addresses. Calls block for a limited time. */
 public interface HostPrograms {

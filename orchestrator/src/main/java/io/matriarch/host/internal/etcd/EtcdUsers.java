@@ -1,7 +1,5 @@
 package io.matriarch.host.internal.etcd;
 
-import java.util.Optional;
-
 import io.matriarch.host.Finding;
 import io.matriarch.host.internal.survey.Findings;
 import io.matriarch.lease.internal.admin.ClusterLogin;
@@ -12,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 

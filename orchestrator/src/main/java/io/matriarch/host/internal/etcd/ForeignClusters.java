@@ -1,17 +1,17 @@
 package io.matriarch.host.internal.etcd;
 
-import io.matriarch.lease.internal.admin.ClusterLogin;
-import io.matriarch.lease.internal.admin.EtcdAdmin;
 import io.matriarch.host.Finding;
 import io.matriarch.host.internal.survey.Findings;
-import java.io.IOException;
 import io.matriarch.lease.LeaderKeys;
-import java.util.List;
+import io.matriarch.lease.internal.admin.ClusterLogin;
+import io.matriarch.lease.internal.admin.EtcdAdmin;
 import io.matriarch.lease.internal.admin.LoginFiles;
+import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Finds the running clusters of other programs that would lose an etcd if its authentication were turned on. Matriarch's own clusters are
@@ -39,12 +39,13 @@ final class ForeignClusters {
         }
         return prefixes.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Findings.error(
-                        "etcd",
-                        "logins",
-                        "pg_etcd_login needs authentication, which stays off: Patroni or another client has live keys under %s, and no etcd user of its own may write them, so its primary would be demoted"
-                                .formatted(String.join(", ", prefixes)),
-                        "remove pg_etcd_login, or create an etcd user with a password and readwrite permission on each prefix, and restart Patroni with that login and a certificate without a common name; see docs/etcd.md"));
+                : Optional.of(
+                        Findings.error(
+                                "etcd",
+                                "logins",
+                                "pg_etcd_login needs authentication, which stays off: Patroni or another client has live keys under %s, and no etcd user of its own may write them, so its primary would be demoted"
+                                        .formatted(String.join(", ", prefixes)),
+                                "remove pg_etcd_login, or create an etcd user with a password and readwrite permission on each prefix, and restart Patroni with that login and a certificate without a common name; see docs/etcd.md"));
     }
 
     /** The epoch key stays after a release to Patroni, so only the member keys tell who runs a cluster that has one. */

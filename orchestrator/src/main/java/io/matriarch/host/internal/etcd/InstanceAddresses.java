@@ -1,25 +1,24 @@
 package io.matriarch.host.internal.etcd;
 
-import java.util.Comparator;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
 import io.matriarch.cluster.internal.host.FleetHost;
-import java.util.function.Function;
+import io.matriarch.host.internal.survey.Parallel;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.host.HostNames;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.internal.HostAliases;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.id.OperationId;
 import java.util.Optional;
-import io.matriarch.host.internal.survey.Parallel;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.TreeMap;
 import java.util.TreeSet;
-
-import io.matriarch.protocol.internal.host.HostNames;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Remembers the other addresses and names of each instance's host. A host is asked again for each operation on it, and after an hour.
@@ -37,7 +36,8 @@ public final class InstanceAddresses {
      * @param declared by the inventory
      * @param listed by the host, when it last answered
      */
-    private record Known(List<String> declared, List<String> listed, Optional<OperationId> operation, Instant expires) {}
+    private record Known(
+            List<String> declared, List<String> listed, Optional<OperationId> operation, Instant expires) {}
 
     private final Function<FleetHost, Optional<List<String>>> interfaces;
     private final HostAliases aliases;
@@ -59,8 +59,8 @@ public final class InstanceAddresses {
      * @param members the names and addresses of each member, by its URL
      */
     Map<String, String> of(Map<String, List<String>> members, List<FleetHost> hosts) {
-        var resolved =
-                aliases.addresses(members.values().stream().flatMap(List::stream).toList());
+        var resolved = aliases.addresses(
+                members.values().stream().flatMap(List::stream).toList());
         var own = owners(hosts, host -> Stream.of(host.address()));
         var found = new TreeMap<String, String>();
         members.forEach((url, names) -> owner(names, resolved, own).ifPresent(host -> found.put(url, host)));
@@ -136,8 +136,8 @@ public final class InstanceAddresses {
     /** With {@code ansible_port}, {@code ansible_host} may be another machine that forwards that port. */
     private List<String> declared(FleetHost host) {
         var settings = host.cluster().settingsOf(host.id());
-        var ssh = settings.value(NamedSetting.SSH_HOST).filter(_ -> settings.value(NamedSetting.SSH_PORT)
-                .isEmpty());
+        var ssh = settings.value(NamedSetting.SSH_HOST)
+                .filter(_ -> settings.value(NamedSetting.SSH_PORT).isEmpty());
         return Stream.concat(
                         HostNames.of(settings).namesOf(host.member().spec().address()).stream(),
                         ssh.stream().flatMap(name -> withAddresses(name, aliases.addresses(List.of(name)))))

@@ -1,12 +1,7 @@
 package io.matriarch.host.internal.etcd;
 
-import java.util.concurrent.ConcurrentHashMap;
-import io.matriarch.cluster.internal.host.FleetHost;
-import java.util.Map;
-import java.util.stream.Stream;
-import java.util.TreeMap;
-
 import io.matriarch.cluster.internal.host.EtcdHosts;
+import io.matriarch.cluster.internal.host.FleetHost;
 import io.matriarch.fleet.internal.host.EtcdVoters;
 import io.matriarch.host.internal.survey.Parallel;
 import io.matriarch.lease.internal.EtcdConnection;
@@ -19,9 +14,13 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Asks each etcd for its members, and each member for its metrics. Where etcd lists none, the declared endpoints stand for them. A member on
@@ -66,7 +65,8 @@ public final class ProbedVoters implements EtcdVoters {
         var users = clusters.stream()
                 .collect(Collectors.groupingBy(
                         connections, LinkedHashMap::new, Collectors.mapping(ClusterState::name, Collectors.toList())));
-        var etcds = Parallel.map(List.copyOf(users.entrySet()), etcd -> Map.entry(probe(etcd.getKey()), etcd.getValue()));
+        var etcds =
+                Parallel.map(List.copyOf(users.entrySet()), etcd -> Map.entry(probe(etcd.getKey()), etcd.getValue()));
         var names = new TreeMap<String, List<String>>();
         etcds.forEach(etcd -> etcd.getKey().forEach(one -> names.put(one.url(), one.names())));
         var instances = addresses.of(names, FleetHost.of(clusters));
@@ -109,7 +109,11 @@ public final class ProbedVoters implements EtcdVoters {
             var host = EtcdSurvey.host(url);
             try {
                 host = new NodeAddress(InetAddress.getByName(host).getHostAddress()).value();
-                return new Probed(url, host, listed.names(), probe.member(url).get("/metrics").body());
+                return new Probed(
+                        url,
+                        host,
+                        listed.names(),
+                        probe.member(url).get("/metrics").body());
             } catch (IOException unreachable) {
                 return new Probed(url, host, listed.names(), "");
             }
@@ -127,7 +131,10 @@ public final class ProbedVoters implements EtcdVoters {
                                         .findFirst()
                                         .or(member::clientUrl)
                                         .orElse(member.peerUrl());
-                                var names = Stream.of(url, member.peerUrl(), member.clientUrl().orElse(url))
+                                var names = Stream.of(
+                                                url,
+                                                member.peerUrl(),
+                                                member.clientUrl().orElse(url))
                                         .map(EtcdSurvey::host)
                                         .toList();
                                 return new Listed(url, names);

@@ -4,6 +4,8 @@ import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.plan.Plan;
+import io.matriarch.cluster.internal.plan.Planner;
 import io.matriarch.explain.IncidentLog;
 import io.matriarch.http.internal.explain.IncidentLogs;
 import io.matriarch.http.internal.route.Fault;
@@ -12,7 +14,6 @@ import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
@@ -134,7 +135,11 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
         return ClusterDecider.decide(context.state(), command, context.seen(), context.now(), context.ids());
     }
 
-    static Rejection rejection(Refusal refusal) {
-        return new Rejection(Fault.of(refusal), refusal.sentence());
+    /** @throws Rejection if the cluster would refuse the command */
+    static Plan plan(DecisionContext context, ClusterCommand command) {
+        return switch (decide(context, command)) {
+            case Decision.Accepted accepted -> Planner.of(context, command, accepted.events());
+            case Decision.Refused(var refusal) -> throw Rejection.of(refusal);
+        };
     }
 }

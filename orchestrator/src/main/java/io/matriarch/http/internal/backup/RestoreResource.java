@@ -1,9 +1,8 @@
 package io.matriarch.http.internal.backup;
 
 import akka.http.javadsl.model.HttpResponse;
-import io.matriarch.cluster.Decision;
-import io.matriarch.cluster.RunningOperations;
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.http.internal.operation.AffectedClusters;
 import io.matriarch.http.internal.operation.CommandResource;
 import io.matriarch.http.internal.route.Answers;
@@ -18,7 +17,6 @@ import io.matriarch.http.wire.internal.RecoveryBody;
 import io.matriarch.http.wire.internal.RestorePlanBody;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.host.Standing;
@@ -85,7 +83,8 @@ public record RestoreResource(RestorePlanning planning) {
                     }
                     return choose(context, planner, asked)
                             .thenCompose(plan -> commands.carryOut(
-                                            _ -> pinned(plan, asked), warnings(context, planner, plan, asked))
+                                            _ -> pinned(plan, asked),
+                                            made -> completed(made, plan, warnings(context, planner, plan, asked)))
                                     .handle(call));
                 }));
     }
@@ -93,22 +92,26 @@ public record RestoreResource(RestorePlanning planning) {
     private CompletionStage<HttpResponse> plan(Call call) {
         var asked = command(call);
         return planning.context(call.cluster()).thenCompose(context -> {
-            requireAccepted(context, asked);
+            var _ = RestorePlanning.plan(context, asked);
             return planner(context, asked)
                     .thenCompose(planner -> choose(context, planner, asked).thenApply(plan -> {
-                        var warnings = new ArrayList<>(warnings(context, planner, plan, asked));
-                        RunningOperations.commitWarning(context.state(), requireAccepted(context, pinned(plan, asked)))
-                                .ifPresent(warnings::add);
-                        return Answers.json(200, RestorePlanBody.of(context, asked.restoration(), plan, warnings));
+                        var made = completed(
+                                RestorePlanning.plan(context, pinned(plan, asked)),
+                                plan,
+                                warnings(context, planner, plan, asked));
+                        return Answers.json(200, RestorePlanBody.of(context, asked.restoration(), plan, made));
                     }));
         });
     }
 
-    private static List<ClusterEvent> requireAccepted(DecisionContext context, ClusterCommand command) {
-        return switch (RestorePlanning.decide(context, command)) {
-            case Decision.Accepted accepted -> accepted.events();
-            case Decision.Refused(var refusal) -> throw RestorePlanning.rejection(refusal);
-        };
+    private static Plan completed(Plan made, RestorePlan restore, List<String> warnings) {
+        var source = "the recovery starts from backup %s in %s, which ended at %s; the archive reaches %s"
+                .formatted(
+                        restore.backup().label(),
+                        restore.repository(),
+                        restore.backup().endedAt(),
+                        restore.reach().archivedAt());
+        return made.with(List.of(source), List.of(), warnings);
     }
 
     private CompletionStage<RestorePlanner> planner(DecisionContext context, ClusterCommand.Restore asked) {

@@ -2,12 +2,16 @@ package io.matriarch.http.internal.backup;
 
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.explain.internal.discard.DestructionBody;
+import io.matriarch.explain.internal.plan.PlanBody;
 import io.matriarch.http.internal.operation.CommandResource;
 import io.matriarch.http.internal.route.Answers;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
+import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.internal.StanzaTakeoverPlanBody;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -17,6 +21,7 @@ import io.matriarch.repository.internal.StanzaTakeoverPlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The takeover of a cluster's backup repositories, and its plan. */
 public record StanzaTakeoverResource(RestorePlanning planning) {
@@ -40,44 +45,56 @@ public record StanzaTakeoverResource(RestorePlanning planning) {
 
     private CompletionStage<HttpResponse> takeOver(Call call) {
         CommandResource.bare(call, BACKUP);
-        return plan(call).thenCompose(plan -> {
-            var found = String.join("; ", plan.repositories());
-            return new CommandResource(planning.gateway())
-                    .carryOut(_ -> new ClusterCommand.Backup(BackupType.FULL, Optional.of(found)))
-                    .handle(call);
-        });
+        return planning.context(call.cluster())
+                .thenCompose(context -> plan(context).thenCompose(found -> {
+                    call.requireAgreed(completed(RestorePlanning.plan(context, command(found)), found));
+                    return new CommandResource(planning.gateway())
+                            .carryOut(_ -> command(found), plan -> completed(plan, found))
+                            .handle(call);
+                }));
+    }
+
+    private static ClusterCommand command(StanzaTakeoverPlan found) {
+        return new ClusterCommand.Backup(BackupType.FULL, Optional.of(String.join("; ", found.repositories())));
+    }
+
+    private static Plan completed(Plan plan, StanzaTakeoverPlan found) {
+        return plan.with(List.of(), found.destroys(), found.repositories());
     }
 
     private CompletionStage<HttpResponse> show(Call call) {
         var cluster = call.allowing().cluster();
-        return plan(call)
-                .thenApply(plan -> Answers.json(
-                        200,
-                        new StanzaTakeoverPlanBody(
-                                cluster.value(), plan.repositories(), DestructionBody.of(cluster, plan.destroys()))));
+        return planning.context(cluster)
+                .thenCompose(context -> plan(context)
+                        .thenApply(found -> Answers.json(
+                                200,
+                                new StanzaTakeoverPlanBody(
+                                        cluster.value(),
+                                        found.repositories(),
+                                        DestructionBody.of(cluster, found.destroys()),
+                                        PlanBody.all(Stream.of(
+                                                completed(RestorePlanning.plan(context, command(found)), found)))))));
     }
 
     /** No repository is taken over unread. */
-    private CompletionStage<StanzaTakeoverPlan> plan(Call call) {
-        return planning.context(call.cluster()).thenCompose(context -> {
-            if (RestorePlanning.decide(context, BACKUP) instanceof Decision.Refused(var refusal)) {
-                throw RestorePlanning.rejection(refusal);
-            }
-            var state = context.state();
-            return planning.gateway()
-                    .catalog(state.leader().orElseThrow().instance(), false)
-                    .thenApply(catalog -> {
-                        var plan = StanzaTakeoverPlan.of(
-                                state.settings().around().backups().orElseThrow(),
-                                catalog,
-                                planning.clock().instant());
-                        if (!plan.problems().isEmpty()) {
-                            throw RestorePlanning.rejection(new Refusal.NotReady(
-                                    state.name(),
-                                    "its primary cannot read a repository: " + String.join("; ", plan.problems())));
-                        }
-                        return plan;
-                    });
-        });
+    private CompletionStage<StanzaTakeoverPlan> plan(DecisionContext context) {
+        if (RestorePlanning.decide(context, BACKUP) instanceof Decision.Refused(var refusal)) {
+            throw Rejection.of(refusal);
+        }
+        var state = context.state();
+        return planning.gateway()
+                .catalog(state.leader().orElseThrow().instance(), false)
+                .thenApply(catalog -> {
+                    var plan = StanzaTakeoverPlan.of(
+                            state.settings().around().backups().orElseThrow(),
+                            catalog,
+                            planning.clock().instant());
+                    if (!plan.problems().isEmpty()) {
+                        throw Rejection.of(new Refusal.NotReady(
+                                state.name(),
+                                "its primary cannot read a repository: " + String.join("; ", plan.problems())));
+                    }
+                    return plan;
+                });
     }
 }

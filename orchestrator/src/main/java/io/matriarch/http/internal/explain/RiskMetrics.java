@@ -141,6 +141,8 @@ public final class RiskMetrics {
             case "archive-gap" -> "archive-gap";
             case "drill-failed", "drill-overdue" -> "drill";
             case "page-damage" -> "pages";
+            // The drain is reported as overdue after a day.
+            case "host-drained" -> "";
             case "member-differs" -> "hosts";
             case "site-link-broken" -> "site-link";
             case "site-fenced", "site-demoted", "two-writable-sites" -> "site-role";

@@ -8,13 +8,17 @@ import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.HandoverCommands;
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.plan.Plan;
+import io.matriarch.cluster.internal.plan.Planner;
 import io.matriarch.explain.internal.access.AccessNotices;
 import io.matriarch.explain.internal.discard.DestructionBody;
+import io.matriarch.explain.internal.plan.PlanBody;
+import io.matriarch.failover.Observations;
 import io.matriarch.handover.HandoverFailure;
 import io.matriarch.handover.HandoverPlanner;
 import io.matriarch.http.HttpPorts;
-import io.matriarch.http.internal.inventory.ApplyResource;
 import io.matriarch.http.internal.inventory.DeclaredSecrets;
+import io.matriarch.http.internal.inventory.InventoryRequests;
 import io.matriarch.http.internal.operation.Placements;
 import io.matriarch.http.internal.route.Answers;
 import io.matriarch.http.internal.route.Bodies;
@@ -44,12 +48,8 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterRegistered;
-import io.matriarch.protocol.event.HandoverKind;
-import io.matriarch.protocol.event.HandoverStarted;
-import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
@@ -104,12 +104,14 @@ public final class HandoverResource {
                                 .returning(SurveyBody.class, "The inventory.")),
                 new Route(HttpMethods.POST, "/v1/adopt", LARGEST_INVENTORY, this::adopt)
                         .as(Contract.of("Take over the one cluster of an inventory that is not managed yet, in place.")
+                                .planned()
                                 .reading(ApplyRequest.class, EXAMPLE)
                                 .returning(Reply.json(200, HandoverBody.class, "Dry run."))
                                 .returning(Reply.json(202, HandoverBody.class, Contract.IN_PROGRESS))),
                 Route.post("/v1/clusters/{name}/release", this::release)
                         .as(Contract.of(
                                         "Stop managing a cluster and leave PostgreSQL running, or hand it back to Patroni.")
+                                .planned()
                                 .reading(ReleaseRequest.class, "{\"toPatroni\":true}")
                                 .returning(Reply.json(200, HandoverBody.class, "Dry run."))
                                 .returning(Reply.json(202, HandoverBody.class, Contract.IN_PROGRESS))));
@@ -154,31 +156,31 @@ public final class HandoverResource {
 
     private CompletionStage<HttpResponse> adopt(Call call) {
         var request = Bodies.read(call.allowing(), ApplyRequest.class);
-        var by = call.attribution();
-        var dryRun = request.dryRun().orElse(false);
+        var _ = call.attribution();
+        var dryRun = request.dryRun().orElse(false) || call.isDryRun();
         return gateway.allWithRemoved()
                 .thenCompose(views -> journal.async(() ->
-                        unmanaged(ApplyResource.read(request, placements.lookup(call.caller(), views)), views)))
+                        unmanaged(InventoryRequests.read(request, placements.lookup(call.caller(), views)), views)))
                 .thenCompose(declared ->
                         placements.ofClusters(call.caller(), List.of(declared), dryRun, (_, conflicts) -> {
-                            ApplyResource.refuseAny(conflicts, Shown.of(request.file()));
+                            InventoryRequests.refuseAny(conflicts, Shown.of(request.file()));
                             return examined(() -> planner.adoption(declared.spec(), declared.ownPasswords()))
-                                    .thenCompose(plan -> adopt(declared, plan, dryRun, by));
+                                    .thenCompose(plan -> adopt(declared, plan, dryRun, call));
                         }));
     }
 
     private CompletionStage<HttpResponse> adopt(
-            DeclaredCluster declared, HandoverPlanner.Adoption plan, boolean dryRun, Attribution by) {
+            DeclaredCluster declared, HandoverPlanner.Adoption plan, boolean dryRun, Call call) {
         var name = declared.spec().name();
         if (ClusterLogin.of(name, declared.spec().settings()).isPresent()) {
             throw new Rejection(
                     REFUSED, "adopt %s without pg_etcd_login, and apply that key afterwards".formatted(name));
         }
-        var steps = HandoverStep.of(plan.fromPatroni() ? HandoverKind.FROM_PATRONI : HandoverKind.FROM_REPLICATION);
+        var context = DecisionContext.preview(
+                ClusterState.unknown(name), Observations.none(clock.instant()), clock.instant());
         var body = body(
-                name,
+                plan(context, new ClusterCommand.Adopt(declared.spec(), plan.fromPatroni()), true),
                 plan.members(),
-                steps,
                 plan.notes(),
                 plan.droppedSlots().stream()
                         .map(slot -> slot(slot + " of a member, which gets a new one"))
@@ -189,9 +191,9 @@ public final class HandoverResource {
         return respond(
                 secrets.propose(
                         new DeclaredSecrets.Sources(declared, Optional.empty(), plan.passwords()),
-                        spec -> gateway.execute(name, new ClusterCommand.Adopt(spec, plan.fromPatroni()), by)),
+                        spec -> call.send(gateway, name, new ClusterCommand.Adopt(spec, plan.fromPatroni()))),
                 body,
-                by);
+                call.attribution());
     }
 
     /** The one cluster of the inventory that is not managed yet. Unlike a new one, it gets neither TLS nor backups by default. */
@@ -222,7 +224,7 @@ public final class HandoverResource {
                     .filter(error -> !error.path().equals(name + ".pg_upstream"))
                     .toList();
             if (!errors.isEmpty()) {
-                throw ApplyResource.refused(errors);
+                throw InventoryRequests.refused(errors);
             }
         }
         current.put(
@@ -240,9 +242,9 @@ public final class HandoverResource {
         var by = call.attribution();
         return gateway.view(name).thenCompose(view -> {
             var state = view.orElseThrow(() -> Journal.noSuchCluster(name)).state();
-            var dryRun = request.dryRun().orElse(false);
+            var dryRun = request.dryRun().orElse(false) || call.isDryRun();
             if (SiteRecord.of(state.settings()).role() == SiteRole.FENCED && command.toPatroni()) {
-                throw refused(new Refusal.NotReady(
+                throw Rejection.of(new Refusal.NotReady(
                         name,
                         "it is fenced, and Patroni could discard the WAL that the other site lacks; run `matriarch site rejoin %s` first"
                                 .formatted(name)));
@@ -251,28 +253,28 @@ public final class HandoverResource {
                     .map(pair ->
                             "The pair with %s ends: nothing switches or fences this cluster any more. Drop the replication slot %s wherever it remains."
                                     .formatted(pair.peer(), SitePair.SLOT));
-            var steps = steps(state, command, dryRun);
+            var context = DecisionContext.of(view.orElseThrow(), clock.instant());
+            var plan = plan(context, command, dryRun);
             return examined(() -> planner.release(state, command.toPatroni())).thenCompose(notes -> {
                 var body = body(
-                        name,
+                        plan,
                         members(state),
-                        steps,
                         Stream.concat(notes.stream(), ofSite.stream()).toList(),
-                        droppedAtRelease(DecisionContext.of(view.orElseThrow(), clock.instant()), steps));
+                        droppedAtRelease(context, command.toPatroni()));
                 return dryRun
                         ? CompletableFuture.completedStage(Answers.json(200, body))
-                        : execute(name, command, body, by);
+                        : respond(call.send(gateway, name, command), body, by);
             });
         });
     }
 
-    private static List<Destruction> droppedAtRelease(DecisionContext context, List<HandoverStep> steps) {
+    private static List<Destruction> droppedAtRelease(DecisionContext context, boolean toPatroni) {
         var state = context.state();
         var copies = state.leader().filter(_ -> state.instances().size() > 1).stream()
                 .flatMap(leader -> context.seen().node(leader.instance()).postgres().stream())
                 .flatMap(server -> server.userSlots().ready().stream())
                 .map(name -> slot(name + " on the standbys, unless Patroni keeps it; the primary's stays"));
-        var replaced = context.members(_ -> steps.contains(HandoverStep.RESUME_PATRONI)).stream()
+        var replaced = context.members(_ -> toPatroni).stream()
                 .map(id -> slot(id.slotName() + " of a member, unless Patroni uses that name too"));
         return Stream.concat(copies, replaced).toList();
     }
@@ -282,17 +284,11 @@ public final class HandoverResource {
     }
 
     /** Outside a dry run a refusal is left to the cluster, which records it. */
-    private List<HandoverStep> steps(ClusterState state, ClusterCommand.Release command, boolean dryRun) {
-        return switch (HandoverCommands.decide(state, command, clock.instant(), () -> new OperationId("dry-run"))) {
-            case Decision.Refused(var refusal) when dryRun -> throw refused(refusal);
-            case Decision.Refused _ -> List.of();
-            case Decision.Accepted accepted -> {
-                var started = (HandoverStarted) accepted.events().getLast();
-                var all = HandoverStep.of(started.kind());
-                yield all.contains(started.step())
-                        ? all.subList(all.indexOf(started.step()), all.size())
-                        : List.of(started.step());
-            }
+    private static Plan plan(DecisionContext context, ClusterCommand command, boolean dryRun) {
+        return switch (HandoverCommands.decide(context.state(), command, context.now(), context.ids())) {
+            case Decision.Refused(var refusal) when dryRun -> throw Rejection.of(refusal);
+            case Decision.Refused _ -> Planner.of(context, command, List.of());
+            case Decision.Accepted accepted -> Planner.of(context, command, accepted.events());
         };
     }
 
@@ -306,31 +302,22 @@ public final class HandoverResource {
                 .toList();
     }
 
-    private static HandoverBody body(
-            ClusterName name,
-            List<String> members,
-            List<HandoverStep> steps,
-            List<String> notes,
-            List<Destruction> destroys) {
+    private static HandoverBody body(Plan plan, List<String> members, List<String> notes, List<Destruction> destroys) {
         return new HandoverBody(
-                name.value(),
+                plan.cluster().value(),
                 true,
                 members,
-                steps.stream().map(HandoverStep::sentence).toList(),
+                plan.steps(),
                 notes,
                 Optional.empty(),
-                Optional.of(DestructionBody.of(name, destroys)));
-    }
-
-    private CompletionStage<HttpResponse> execute(
-            ClusterName name, ClusterCommand command, HandoverBody plan, Attribution by) {
-        return respond(gateway.execute(name, command, by), plan, by);
+                Optional.of(DestructionBody.of(plan.cluster(), destroys)),
+                PlanBody.all(Stream.of(plan.with(List.of(), destroys, List.of()))));
     }
 
     private static CompletionStage<HttpResponse> respond(
             CompletionStage<CommandAnswer> decision, HandoverBody plan, Attribution by) {
         return decision.thenApply(answer -> switch (answer) {
-            case CommandAnswer.Refused refused -> throw refused(refused.refusal());
+            case CommandAnswer.Refused refused -> throw Rejection.of(refused.refusal());
             case CommandAnswer.Accepted accepted ->
                 Answers.json(
                         202,
@@ -341,7 +328,8 @@ public final class HandoverResource {
                                 plan.steps(),
                                 plan.notes(),
                                 Optional.of(AnswerBody.of(accepted, by)),
-                                plan.destroys()));
+                                plan.destroys(),
+                                plan.plans()));
         });
     }
 
@@ -358,9 +346,5 @@ public final class HandoverResource {
                                 .toList());
             }
         });
-    }
-
-    private static Rejection refused(Refusal refusal) {
-        return new Rejection(Fault.of(refusal), refusal.sentence());
     }
 }

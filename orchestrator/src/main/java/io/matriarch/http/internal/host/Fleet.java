@@ -2,6 +2,7 @@ package io.matriarch.http.internal.host;
 
 import io.matriarch.cluster.internal.host.EtcdHosts;
 import io.matriarch.cluster.internal.host.FleetHost;
+import io.matriarch.explain.internal.plan.PlanBody;
 import io.matriarch.http.internal.operation.AffectedClusters;
 import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Permissions;
@@ -52,10 +53,15 @@ record Fleet(Caller caller, List<ClusterState> clusters, List<FleetHost> hosts, 
         }
     }
 
-    HostsBody body(Optional<OperationId> operation, List<FleetHost> some, List<String> warnings) {
+    HostsBody body(
+            Optional<OperationId> operation,
+            List<FleetHost> some,
+            List<String> warnings,
+            Optional<List<PlanBody>> plans) {
         return new HostsBody(
                 operation.map(OperationId::value),
                 some.stream().map(host -> HostsBody.Entry.of(host, etcds)).toList(),
-                warnings);
+                warnings,
+                plans);
     }
 }

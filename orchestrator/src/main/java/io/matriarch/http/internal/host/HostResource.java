@@ -5,6 +5,8 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.internal.host.FleetHost;
 import io.matriarch.cluster.internal.host.Waves;
+import io.matriarch.cluster.internal.plan.Plan;
+import io.matriarch.explain.internal.plan.PlanBody;
 import io.matriarch.fleet.internal.host.HostAccess;
 import io.matriarch.fleet.internal.host.HostPrograms;
 import io.matriarch.http.internal.operation.CommandResource;
@@ -15,6 +17,7 @@ import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.Parameters;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.internal.HostRequests;
@@ -27,6 +30,7 @@ import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.internal.host.HostJob;
 import io.matriarch.protocol.internal.host.HostOrder;
 import io.matriarch.protocol.internal.host.HostRequest;
@@ -52,9 +56,13 @@ public record HostResource(
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/v1/hosts", with((_, fleet) -> fleet.body(Optional.empty(), fleet.visible(), List.of())))
+                Route.get(
+                                "/v1/hosts",
+                                with((_, fleet) ->
+                                        fleet.body(Optional.empty(), fleet.visible(), List.of(), Optional.empty())))
                         .checkingScope()
-                        .as(contract("List the hosts, with the progress of their maintenance.")),
+                        .as(Contract.of("List the hosts, with the progress of their maintenance.")
+                                .returning(HostsBody.class, "The hosts.")),
                 Route.post("/v1/hosts/drain", with(this::drain))
                         .checkingScope()
                         .requiring(ApiRole.OPERATOR)
@@ -73,13 +81,14 @@ public record HostResource(
                 Route.post("/v1/hosts/replace", with(this::replace))
                         .checkingScope()
                         .as(contract("Build a member on a prepared host, then remove the member of the old host.")
+                                .taking(Parameters.FORCE)
                                 .reading(
                                         HostRequests.Replace.class,
                                         "{\"host\":\"pg-test-2\",\"address\":\"10.0.0.9\"}")));
     }
 
     private static Contract contract(String summary) {
-        return Contract.of(summary).returning(HostsBody.class, "The hosts.");
+        return Contract.of(summary).planned().returning(HostsBody.class, "The hosts.");
     }
 
     /** {@code work} may block. */
@@ -192,7 +201,7 @@ public record HostResource(
                     throw new Rejection(REFUSED, host.address() + " is unreachable: " + why);
             }
         });
-        return preview.apply(false) instanceof CommandAnswer.Refused(Refusal.NotReady(var _, var why))
+        return preview.apply(false) instanceof CommandAnswer.Refused(Refusal.NotReady(var _, var why, var _))
                 ? Optional.of(why)
                 : Optional.empty();
     }
@@ -226,15 +235,7 @@ public record HostResource(
                 .filter(built -> built.spec().address().equals(address))
                 .map(InstanceState::id)
                 .orElse(next);
-        var warnings = cluster
-                .settings()
-                .around()
-                .backups()
-                .filter(backups -> !backups.isRemote())
-                .map(_ -> "backups on the disks of %s are out of reach once %s is removed"
-                        .formatted(old.address(), old.id()))
-                .stream()
-                .toList();
+
         return placements
                 .ofInstance(
                         call.caller(),
@@ -245,7 +246,7 @@ public record HostResource(
                                 List.of(old),
                                 _ -> new HostRequest.Replace(successor, address),
                                 body.dryRun().orElse(false),
-                                warnings)))
+                                List.of())))
                 .toCompletableFuture()
                 .join();
     }
@@ -259,6 +260,7 @@ public record HostResource(
             boolean dryRun,
             List<String> warnings) {
         var changed = new ArrayList<FleetHost>();
+        var plans = new ArrayList<Plan>();
         var operation = Optional.<OperationId>empty();
         for (var host : hosts) {
             var answer = ask(call, host, request.apply(host), dryRun);
@@ -275,14 +277,16 @@ public record HostResource(
             }
             changed.add(new FleetHost(state, state.instance(host.id()).orElseThrow()));
             operation = accepted.operation();
+            accepted.plan().ifPresent(plans::add);
         }
         access.ifPresent(coordinator -> coordinator.news().release());
-        return fleet.body(operation, changed, warnings);
+        var ofBackups = plans.stream().flatMap(plan -> plan.destroys().stream()).map(Destruction::what);
+        return fleet.body(
+                operation, changed, Stream.concat(warnings.stream(), ofBackups).toList(), PlanBody.all(plans.stream()));
     }
 
     private CommandAnswer ask(Call call, FleetHost host, HostRequest request, boolean dryRun) {
-        return gateway.execute(
-                        host.cluster().name(), new ClusterCommand.Host(host.id(), request, dryRun), call.attribution())
+        return call.send(gateway, host.cluster().name(), new ClusterCommand.Host(host.id(), request, dryRun))
                 .toCompletableFuture()
                 .join();
     }
@@ -290,7 +294,7 @@ public record HostResource(
     private static CommandAnswer.Accepted requireAccepted(CommandAnswer answer) {
         return switch (answer) {
             case CommandAnswer.Accepted accepted -> accepted;
-            case CommandAnswer.Refused(var refusal) -> throw new Rejection(Fault.of(refusal), refusal.sentence());
+            case CommandAnswer.Refused(var refusal) -> throw Rejection.of(refusal);
         };
     }
 }

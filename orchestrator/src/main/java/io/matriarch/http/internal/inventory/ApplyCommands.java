@@ -2,9 +2,9 @@ package io.matriarch.http.internal.inventory;
 
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Journal;
 import io.matriarch.inventory.DeclaredCluster;
-import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
@@ -28,7 +28,7 @@ final class ApplyCommands {
     private final Map<ClusterName, DriftReport> drifts;
     private final DeclaredSecrets secrets;
     private final ClusterGateway gateway;
-    private final Attribution by;
+    private final Call call;
     private final EtcdPlan etcd;
     private final Journal journal;
     private final Map<ClusterName, CompletionStage<CommandAnswer>> answers = new TreeMap<>();
@@ -41,7 +41,7 @@ final class ApplyCommands {
             Map<ClusterName, DriftReport> drifts,
             DeclaredSecrets secrets,
             ClusterGateway gateway,
-            Attribution by,
+            Call call,
             EtcdPlan etcd,
             Journal journal) {
         this.clusters = clusters;
@@ -49,7 +49,7 @@ final class ApplyCommands {
         this.drifts = drifts;
         this.secrets = secrets;
         this.gateway = gateway;
-        this.by = by;
+        this.call = call;
         this.etcd = etcd;
         this.journal = journal;
     }
@@ -90,7 +90,7 @@ final class ApplyCommands {
     private CompletionStage<CommandAnswer> propose(DeclaredCluster declared) {
         return secrets.propose(
                 new DeclaredSecrets.Sources(declared, upstream(declared), Map.of()),
-                spec -> etcd.apply(withFindings(spec), gateway, by, journal));
+                spec -> etcd.apply(withFindings(spec), gateway, call, journal));
     }
 
     private ClusterSpec withFindings(ClusterSpec spec) {

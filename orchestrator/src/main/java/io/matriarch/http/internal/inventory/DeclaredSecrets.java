@@ -37,6 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +78,21 @@ public final class DeclaredSecrets {
 
     /** Whose declared password differs from the one in force, for people. Blocks. */
     List<String> changed(DeclaredCluster declared, ClusterState state) {
-        var changed = changedNames(byName(declared), revisions.view(state.name(), state.settings()));
+        return owners(declared, changedNames(byName(declared), revisions.view(state.name(), state.settings())));
+    }
+
+    /** Those of them that have a password to lose. A role that is declared for the first time has none. Blocks. */
+    List<String> replaced(DeclaredCluster declared, ClusterState state) {
+        var inForce = revisions.view(state.name(), state.settings());
+        var known = state.settings().roles().stream()
+                .map(role -> SecretNames.of(role.name()))
+                .collect(Collectors.toSet());
+        var changed = changedNames(byName(declared), inForce);
+        changed.removeIf(name -> !known.contains(name) && inForce.get(name).isEmpty());
+        return owners(declared, changed);
+    }
+
+    private static List<String> owners(DeclaredCluster declared, Set<String> changed) {
         var owners = new ArrayList<String>();
         declared.passwords().keySet().stream()
                 .filter(role -> changed.contains(SecretNames.of(role)))

@@ -6,6 +6,7 @@ import io.matriarch.cluster.internal.etcd.EtcdMoveOperation;
 import io.matriarch.dcs.internal.EtcdChanges;
 import io.matriarch.dcs.internal.EtcdChanges.Cancel;
 import io.matriarch.dcs.internal.EtcdChanges.Move;
+import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Journal;
 import io.matriarch.http.internal.route.Rejection;
@@ -13,7 +14,6 @@ import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.inventory.InventoryError;
 import io.matriarch.lease.internal.EtcdConnection;
 import io.matriarch.lease.internal.admin.ClusterLogin;
-import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
@@ -38,7 +38,7 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
                 .map(refused -> new InventoryError(file, refused.cluster() + ".etcd", 0, "", refused.why()))
                 .toList();
         if (!errors.isEmpty()) {
-            throw ApplyResource.refused(errors);
+            throw InventoryRequests.refused(errors);
         }
         return this;
     }
@@ -59,19 +59,18 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
     }
 
     /** Sends the cluster's {@code apply}. For a move the answer waits until the old etcd is no longer needed. */
-    CompletionStage<CommandAnswer> apply(ClusterSpec spec, ClusterGateway gateway, Attribution by, Journal blocking) {
+    CompletionStage<CommandAnswer> apply(ClusterSpec spec, ClusterGateway gateway, Call call, Journal blocking) {
         if (etcd.isEmpty() || ClusterLogin.of(spec.name(), spec.settings()).isEmpty()) {
-            return send(spec, gateway, by, blocking);
+            return send(spec, gateway, call, blocking);
         }
         return blocking.async(() -> {
                     etcd.orElseThrow().settings().shareLogin(spec.name(), spec.settings());
                     return spec;
                 })
-                .thenCompose(_ -> send(spec, gateway, by, blocking));
+                .thenCompose(_ -> send(spec, gateway, call, blocking));
     }
 
-    private CompletionStage<CommandAnswer> send(
-            ClusterSpec spec, ClusterGateway gateway, Attribution by, Journal blocking) {
+    private CompletionStage<CommandAnswer> send(ClusterSpec spec, ClusterGateway gateway, Call call, Journal blocking) {
         var cluster = spec.name();
         var move = moves().filter(one -> one.cluster().equals(cluster)).findFirst();
         var cancel =
@@ -82,13 +81,13 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
                 .map(EtcdChanges.Change::to)
                 .or(() -> cancel.map(Cancel::inUse));
         if (move.isEmpty() && staying.isEmpty()) {
-            return gateway.execute(cluster, new ClusterCommand.Apply(spec), by);
+            return call.send(gateway, cluster, new ClusterCommand.Apply(spec));
         }
         var starting = move.filter(findings::contains);
         var command = new ClusterCommand.Apply(
                 starting.map(one -> spec.movingTo(one.to().endpoints())).orElse(spec));
         return blocking.async(() -> {
-            var obstacle = cancel.flatMap(one -> cancel(one, staying.orElseThrow(), gateway, by));
+            var obstacle = cancel.flatMap(one -> cancel(one, staying.orElseThrow(), gateway, call));
             if (obstacle.isPresent()) {
                 return new CommandAnswer.Refused(new Refusal.NotReady(cluster, obstacle.get()));
             }
@@ -98,7 +97,7 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
                     .or(() -> staying)
                     .ifPresent(next -> etcd.orElseThrow().settings().accept(cluster, next));
             var answer =
-                    gateway.execute(cluster, command, by).toCompletableFuture().join();
+                    call.send(gateway, cluster, command).toCompletableFuture().join();
             if (answer instanceof CommandAnswer.Accepted) {
                 move.ifPresent(one -> awaitArrival(one, gateway));
             }
@@ -117,13 +116,13 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
     }
 
     /** Aborts the operation, and has etcd confirm it: a move that 0.3.0 has begun, or that a restored journal lacks, has no operation. */
-    private Optional<String> cancel(Cancel cancel, EtcdConnection staying, ClusterGateway gateway, Attribution by) {
+    private Optional<String> cancel(Cancel cancel, EtcdConnection staying, ClusterGateway gateway, Call call) {
         var cluster = cancel.cluster();
         if (running(cluster, gateway)
                 .filter(move -> move.phase() != EtcdMove.Phase.CANCELLING)
                 .isPresent()) {
             var abort = new ClusterCommand.Abort(Optional.of(EtcdMoveOperation.KIND), false);
-            if (gateway.execute(cluster, abort, by).toCompletableFuture().join()
+            if (call.send(gateway, cluster, abort).toCompletableFuture().join()
                     instanceof CommandAnswer.Refused(var refusal)) {
                 return Optional.of("cannot cancel the move to another etcd: " + refusal.sentence());
             }

@@ -160,7 +160,7 @@ public record JobResource(RestorePlanning planning) {
                 .catalog(leader.instance(), true)
                 .thenCompose(_ -> planning.firstAble(hosts, check))
                 .thenApply(id -> new ClusterCommand.StartJob(command.work(), Optional.of(id), command.dryRun()));
-        var failsOnRecord = command.work() instanceof SideJob.Drill && !command.dryRun();
+        var failsOnRecord = command.work() instanceof SideJob.Drill && !command.dryRun() && !call.isDryRun();
         return (failsOnRecord ? chosen.exceptionally(_ -> command) : chosen).thenCompose(start -> send(call, start));
     }
 

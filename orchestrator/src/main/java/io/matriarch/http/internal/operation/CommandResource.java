@@ -3,12 +3,12 @@ package io.matriarch.http.internal.operation;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.http.internal.route.Answers;
 import io.matriarch.http.internal.route.Bodies;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
-import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Parameters;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Route;
@@ -35,8 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
 
 /** Commands to one cluster. Accepted means: in the journal, and under way or done; the events tell how it ends. */
 public final class CommandResource {
@@ -76,14 +75,15 @@ public final class CommandResource {
                 ofOperators(
                                 "/v1/clusters/{name}/instances/{id}/reinit",
                                 carryOut(call -> bare(call, new ClusterCommand.Reinit(call.instance()))))
-                        .as(Contract.command("Reinitialize a replica from a new base backup of the primary.")),
+                        .as(Contract.command("Reinitialize a replica from a new base backup of the primary.")
+                                .taking(Parameters.FORCE)),
                 Route.delete(
                                 "/v1/clusters/{name}",
                                 new AffectedClusters(gateway).withStandbys(carryOut(CommandResource::removeCluster)))
                         .as(Contract.command("Remove a cluster: stop PostgreSQL and the agents.")
                                 .taking(Parameters.DELETE_DATA)),
                 Route.delete("/v1/clusters/{name}/instances/{id}", carryOut(CommandResource::removeInstance))
-                        .as(Contract.command("Remove an instance.").taking(Parameters.DELETE_DATA)));
+                        .as(Contract.command("Remove an instance.").taking(Parameters.DELETE_DATA, Parameters.FORCE)));
     }
 
     private static Route ofOperators(String template, Route.Handler handler) {
@@ -91,18 +91,19 @@ public final class CommandResource {
     }
 
     public Route.Handler carryOut(Function<Call, ClusterCommand> reading) {
-        return carryOut(reading, List.of());
+        return carryOut(reading, UnaryOperator.identity());
     }
 
-    /** @param warnings what the cluster's actor cannot know */
-    public Route.Handler carryOut(Function<Call, ClusterCommand> reading, List<String> warnings) {
+    /** @param completed adds to the plan what the cluster's actor cannot know */
+    public Route.Handler carryOut(Function<Call, ClusterCommand> reading, UnaryOperator<Plan> completed) {
         return call -> {
             var cluster = call.cluster();
             var command = withOptions(call, reading.apply(call));
             var by = call.attribution();
             return precondition(call, cluster)
-                    .thenCompose(holds -> gateway.execute(cluster, command, by))
-                    .thenApply(answer -> answer(cluster, warned(answer, warnings), by));
+                    .thenCompose(holds -> call.send(gateway, cluster, command))
+                    .thenApply(answer ->
+                            answer(cluster, completed(answer, Plan.empty(cluster, command.word()), completed), by));
         };
     }
 
@@ -111,11 +112,17 @@ public final class CommandResource {
         return call.flag(Parameters.NO_TERMINATE) ? new ClusterCommand.WithoutTermination(command) : command;
     }
 
-    private static CommandAnswer warned(CommandAnswer answer, List<String> warnings) {
-        return answer instanceof CommandAnswer.Accepted accepted && !warnings.isEmpty()
-                ? accepted.warning(Stream.concat(accepted.warning().stream(), warnings.stream())
-                        .collect(Collectors.joining("; ")))
-                : answer;
+    /** @param without the plan to complete if the answer has none */
+    public static CommandAnswer completed(CommandAnswer answer, Plan without, UnaryOperator<Plan> completed) {
+        if (!(answer instanceof CommandAnswer.Accepted accepted)) {
+            return answer;
+        }
+        var plan = accepted.plan().orElse(without);
+        var whole = completed.apply(plan);
+        // The answer to a pause has a warning of its own, which has to stay.
+        return whole.equals(plan)
+                ? accepted
+                : accepted.planned(whole, accepted.destroys().isPresent());
     }
 
     public CompletionStage<Void> precondition(Call call, ClusterName cluster) {
@@ -127,16 +134,14 @@ public final class CommandResource {
     public static HttpResponse answer(ClusterName cluster, CommandAnswer answer, Attribution by) {
         return switch (answer) {
             case CommandAnswer.Accepted accepted -> {
-                var body = AnswerBody.of(accepted, by);
+                var body = AnswerBody.of(accepted, by).planning(accepted.plan().stream());
                 yield Answers.json(
                         accepted.operation().isPresent() ? 202 : 200,
                         accepted.destroys()
                                 .map(all -> body.destroying(DestructionBody.of(cluster, all)))
                                 .orElse(body));
             }
-            case CommandAnswer.Refused refused ->
-                throw new Rejection(
-                        Fault.of(refused.refusal()), refused.refusal().sentence());
+            case CommandAnswer.Refused refused -> throw Rejection.of(refused.refusal());
         };
     }
 

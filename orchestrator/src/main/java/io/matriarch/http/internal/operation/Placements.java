@@ -5,7 +5,6 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.RunningOperations;
 import io.matriarch.cluster.internal.Requested;
 import io.matriarch.http.internal.route.Bodies;
-import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Journal;
 import io.matriarch.http.internal.route.Permissions;
 import io.matriarch.http.internal.route.Rejection;
@@ -217,7 +216,7 @@ public final class Placements {
                                 .map(conflict -> "%s cannot be on %s: %s"
                                         .formatted(instance.id(), conflict.host(), conflict.rule()))
                                 .toList());
-                        throw new Rejection(Fault.of(refusal), refusal.sentence());
+                        throw Rejection.of(refusal);
                     });
         });
     }

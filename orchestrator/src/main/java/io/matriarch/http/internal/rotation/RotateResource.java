@@ -4,7 +4,6 @@ import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.http.internal.operation.CommandResource;
 import io.matriarch.http.internal.route.Contract;
-import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Journal;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Route;
@@ -46,7 +45,7 @@ public final class RotateResource {
                                     .thenCompose(objections -> {
                                         if (!objections.isEmpty()) {
                                             var refusal = new Refusal.Contradiction(objections);
-                                            throw new Rejection(Fault.of(refusal), refusal.sentence());
+                                            throw Rejection.of(refusal);
                                         }
                                         return command.handle(call);
                                     });

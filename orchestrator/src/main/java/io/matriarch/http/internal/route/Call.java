@@ -8,18 +8,26 @@ import akka.http.javadsl.model.RemoteAddress;
 import akka.http.scaladsl.model.IllegalUriException;
 import akka.util.ByteString;
 import io.matriarch.access.TokenText;
+import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.http.wire.Problem.Violation;
 import io.matriarch.http.wire.Shown;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.access.Caller;
+import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A request that has found its route.
@@ -28,9 +36,44 @@ import java.util.SortedMap;
  * @param captures the path's variables by name
  * @param body whole, and no larger than the route allows
  * @param login whose caller has the role that the route requires
+ * @param timeLeft until its caller is told of a time-out
  */
 public record Call(
-        HttpRequest request, Contract contract, SortedMap<String, String> captures, ByteString body, Login login) {
+        HttpRequest request,
+        Contract contract,
+        SortedMap<String, String> captures,
+        ByteString body,
+        Login login,
+        Supplier<Duration> timeLeft) {
+
+    public boolean isDryRun() {
+        return flag(Parameters.DRY_RUN);
+    }
+
+    /** Gives a cluster the command with the options of this call. It does not begin once the call has timed out. */
+    public CompletionStage<CommandAnswer> send(ClusterGateway gateway, ClusterName cluster, ClusterCommand command) {
+        var options = new ClusterCommand.WithOptions(command, isDryRun(), flag(Parameters.FORCE), agreed());
+        var isPlain =
+                !options.onlyPlan() && !options.force() && options.agreed().isEmpty();
+        return gateway.execute(cluster, isPlain ? command : options, attribution(), timeLeft);
+    }
+
+    /**
+     * For a plan that knows more than the cluster's decider.
+     *
+     * @throws Rejection if it has a harm to which the caller has not agreed
+     */
+    public void requireAgreed(Plan plan) {
+        agreed().flatMap(plan::beyond).ifPresent(refusal -> {
+            throw Rejection.of(refusal);
+        });
+    }
+
+    private Optional<List<String>> agreed() {
+        return header(Parameters.AGREED.name())
+                .filter(_ -> !isDryRun())
+                .map(ids -> Stream.of(ids.split(",", -1)).map(String::strip).toList());
+    }
 
     public Caller caller() {
         return login.caller();
@@ -89,7 +132,7 @@ public record Call(
         }
         if (!id.cluster().equals(cluster)) {
             var refusal = new Refusal.NoSuchInstance(cluster, id);
-            throw new Rejection(Fault.of(refusal), refusal.sentence());
+            throw Rejection.of(refusal);
         }
         return id;
     }

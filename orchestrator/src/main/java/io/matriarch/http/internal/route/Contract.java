@@ -42,9 +42,15 @@ public record Contract(
     /** Of a route that answers through {@link io.matriarch.http.internal.operation.CommandResource#carryOut}. */
     public static Contract command(String summary) {
         return of(summary)
+                .planned()
                 .taking(Parameters.IF_MATCH)
-                .returning(Reply.json(200, AnswerBody.class, "Completed."))
+                .returning(Reply.json(200, AnswerBody.class, "Completed, or a dry run."))
                 .returning(Reply.json(202, AnswerBody.class, IN_PROGRESS));
+    }
+
+    /** Of a route that sends its commands with {@link Call#send}. */
+    public Contract planned() {
+        return taking(Parameters.DRY_RUN, Parameters.AGREED);
     }
 
     public Contract noting(String text) {

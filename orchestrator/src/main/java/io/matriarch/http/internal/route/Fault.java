@@ -62,6 +62,7 @@ public record Fault(int status, String code, String title) {
             case Refusal.Unfenced r -> conflict(r);
             case Refusal.Contradiction r -> conflict(r);
             case Refusal.Guarded r -> conflict(r);
+            case Refusal.PlanChanged r -> conflict(r);
         };
     }
 

@@ -70,8 +70,7 @@ public final class Journal {
     }
 
     public static Rejection noSuchCluster(ClusterName cluster) {
-        var refusal = new Refusal.NoSuchCluster(cluster);
-        return new Rejection(Fault.of(refusal), refusal.sentence());
+        return Rejection.of(new Refusal.NoSuchCluster(cluster));
     }
 
     public <T> CompletionStage<T> async(Supplier<T> work) {

@@ -35,6 +35,16 @@ public final class Parameters {
             "deleteData", boolean.class, "Also delete the data directories. Without it, data is never deleted.");
     public static final Parameter NO_TERMINATE = Parameter.query(
             "noTerminate", boolean.class, "Abort the operation instead of ending transactions that outlast the drain.");
+    public static final Parameter DRY_RUN =
+            Parameter.query("dryRun", boolean.class, "Answer with the `plans`, and change nothing.");
+    public static final Parameter AGREED = Parameter.header(
+            "Agreed-Harms",
+            String.class,
+            "The ids of the `harms` in a dry run's plans, separated by commas, or `none`. If the plan has another harm by now, the command is refused with `plan-changed`.");
+    public static final Parameter FORCE = Parameter.query(
+            "force",
+            boolean.class,
+            "Take away the last synchronous standby although another one is drained. Commits then wait.");
     public static final Parameter SINCE = Parameter.query("since", String.class, "Start of the period. " + MOMENT);
     public static final Parameter UNTIL = Parameter.query("until", String.class, "End of the period. " + MOMENT);
     public static final Parameter CANDIDATE =
@@ -59,7 +69,9 @@ public final class Parameters {
             UNTIL,
             CANDIDATE,
             REASON,
-            NO_TERMINATE);
+            NO_TERMINATE,
+            DRY_RUN,
+            AGREED);
 
     private Parameters() {}
 }

@@ -4,9 +4,11 @@ import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import io.matriarch.http.wire.Problem.Violation;
+import io.matriarch.protocol.command.Refusal;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A request that is not carried out, on its way to the one place that turns it into a problem. No stack: it is an answer. */
 public final class Rejection extends RuntimeException {
@@ -16,20 +18,36 @@ public final class Rejection extends RuntimeException {
     private final transient Fault fault;
     private final transient List<Violation> violations;
     private final transient Map<String, String> headers;
+    private final transient Optional<String> condition;
 
     public Rejection(Fault fault, String detail) {
         this(fault, detail, List.of());
     }
 
     public Rejection(Fault fault, String detail, List<Violation> violations) {
-        this(fault, detail, violations, Map.of());
+        this(fault, detail, violations, Map.of(), Optional.empty());
     }
 
-    private Rejection(Fault fault, String detail, List<Violation> violations, Map<String, String> headers) {
+    private Rejection(
+            Fault fault,
+            String detail,
+            List<Violation> violations,
+            Map<String, String> headers,
+            Optional<String> condition) {
         super(detail, null, false, false);
         this.fault = fault;
         this.violations = List.copyOf(violations);
         this.headers = headers;
+        this.condition = condition;
+    }
+
+    public static Rejection of(Refusal refusal) {
+        var condition = refusal instanceof Refusal.NotReady notReady ? notReady.condition() : Optional.<String>empty();
+        return new Rejection(Fault.of(refusal), refusal.sentence(), List.of(), Map.of(), condition);
+    }
+
+    public Optional<String> condition() {
+        return condition;
     }
 
     /** The path is one of ours, the method is none of {@code allowed}. */
@@ -41,7 +59,7 @@ public final class Rejection extends RuntimeException {
 
     /** The same, answered with that one header. */
     public Rejection withHeader(String name, String value) {
-        return new Rejection(fault, detail(), violations, Map.of(name, value));
+        return new Rejection(fault, detail(), violations, Map.of(name, value), condition);
     }
 
     public Fault fault() {

@@ -4,6 +4,7 @@ import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.http.internal.operation.AffectedClusters;
 import io.matriarch.http.internal.operation.CommandResource;
 import io.matriarch.http.internal.route.Answers;
@@ -123,18 +124,21 @@ public final class SiteResource {
                 .thenCompose(view -> peerOf(view.state(), call.caller()))
                 .thenCompose(peer -> new CommandResource(gateway)
                         .precondition(call, call.cluster())
-                        .thenCompose(_ -> gateway.execute(call.cluster(), check, by))
+                        .thenCompose(_ -> call.send(gateway, call.cluster(), check))
                         .thenCompose(checked -> checked instanceof CommandAnswer.Accepted ready
-                                ? gateway.execute(peer, demote, by).thenApply(answer -> withLossesOf(ready, answer))
+                                ? call.send(gateway, peer, demote)
+                                        .thenApply(answer -> withLossesOf(ready, peer, answer))
                                 : CompletableFuture.completedStage(checked))
                         .thenApply(answer -> CommandResource.answer(peer, answer, by)));
     }
 
     /** Each site knows of slots that would be lost. */
-    private static CommandAnswer withLossesOf(CommandAnswer.Accepted standby, CommandAnswer answer) {
-        return answer instanceof CommandAnswer.Accepted accepted
-                ? standby.destroys().map(accepted::destroying).orElse(accepted)
-                : answer;
+    private static CommandAnswer withLossesOf(CommandAnswer.Accepted standby, ClusterName peer, CommandAnswer answer) {
+        var losses = standby.plan().map(Plan::destroys).orElse(List.of());
+        return CommandResource.completed(
+                answer,
+                Plan.empty(peer, "site switchover"),
+                plan -> plan.with(List.of("promote the other site with that token"), losses, List.of()));
     }
 
     private CompletionStage<ClusterName> peerOf(ClusterState standby, Caller caller) {

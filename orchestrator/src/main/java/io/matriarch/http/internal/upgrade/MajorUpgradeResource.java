@@ -58,7 +58,9 @@ public final class MajorUpgradeResource {
                 .handle((views, failure) -> failure == null
                         ? dependents(call, views)
                         : List.of("it could not be checked whether standby clusters stream from this one"))
-                .thenCompose(warnings -> commands.carryOut(_ -> start, warnings).handle(call));
+                .thenCompose(warnings -> commands.carryOut(
+                                _ -> start, plan -> plan.with(List.of(), List.of(), warnings))
+                        .handle(call));
     }
 
     private static List<String> dependents(Call call, List<ClusterView> views) {

@@ -1,7 +1,10 @@
 package io.matriarch.http.wire.internal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.cluster.internal.host.EtcdHosts;
 import io.matriarch.cluster.internal.host.FleetHost;
+import io.matriarch.explain.internal.plan.PlanBody;
+import io.matriarch.explain.internal.plan.Planned;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.host.HostOrder;
@@ -18,9 +21,20 @@ import java.util.Optional;
  * Hosts, in the order in which they would be maintained.
  *
  * @param operation that a command has started
+ * @param plans what the command does, for each cluster or host
  */
 @Schema("Hosts")
-public record HostsBody(Optional<String> operation, List<Entry> hosts, List<String> warnings) {
+public record HostsBody(
+        Optional<String> operation,
+        List<Entry> hosts,
+        List<String> warnings,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<PlanBody>> plans)
+        implements Planned {
+
+    /** Without plans. */
+    public HostsBody(Optional<String> operation, List<Entry> hosts, List<String> warnings) {
+        this(operation, hosts, warnings, Optional.empty());
+    }
 
     /**
      * @param etcd {@code leader}, {@code member} or {@code down}, if it has a member of an etcd

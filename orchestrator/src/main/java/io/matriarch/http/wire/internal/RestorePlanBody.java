@@ -4,23 +4,23 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.cluster.internal.DecisionContext;
-import io.matriarch.cluster.internal.catalog.CatalogPlans;
 import io.matriarch.cluster.internal.job.DrillHistory;
+import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.explain.internal.discard.DestructionBody;
+import io.matriarch.explain.internal.plan.PlanBody;
+import io.matriarch.explain.internal.plan.Planned;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Schema;
-import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestoreEstimate;
 import io.matriarch.recovery.internal.RestorePlan;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a restore would do.
@@ -30,6 +30,7 @@ import java.util.Optional;
  * @param estimatedFrom the basis of {@code expected_seconds}, in words
  * @param discards what the restore discards, as a sentence
  * @param destroys what the command deletes, overwrites or gives up; empty if nothing
+ * @param plans what the command does, for each cluster or host
  */
 @Schema("RestorePlan")
 @JsonNaming(SnakeCaseStrategy.class)
@@ -47,10 +48,11 @@ public record RestorePlanBody(
         String estimatedFrom,
         String discards,
         List<String> warnings,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<PlanBody>> plans)
+        implements Planned {
 
-    public static RestorePlanBody of(
-            DecisionContext context, Restoration asked, RestorePlan plan, List<String> warnings) {
+    public static RestorePlanBody of(DecisionContext context, Restoration asked, RestorePlan plan, Plan made) {
         var state = context.state();
         var wal = plan.walBytes(asked.target());
         var estimate = RestoreEstimate.of(
@@ -72,34 +74,9 @@ public record RestorePlanBody(
                 estimate.time().toSeconds(),
                 estimate.basis(),
                 "%s; %s keeps its present data directory".formatted(lostCommits(state, asked, plan), plan.host()),
-                warnings,
-                Optional.of(DestructionBody.of(state.name(), destroys(context, asked, plan))));
-    }
-
-    /** Everything that the restore deletes, overwrites or gives up. */
-    private static List<Destruction> destroys(DecisionContext context, Restoration asked, RestorePlan plan) {
-        var state = context.state();
-        var all = new ArrayList<Destruction>();
-        all.add(new Destruction(Destruction.Kind.WAL, lostCommits(state, asked, plan)));
-        SitePair.of(state.settings())
-                .ifPresent(pair -> all.add(new Destruction(
-                        Destruction.Kind.WAL, "the same commits at the other site, %s".formatted(pair.peer()))));
-        for (var id : state.instances().keySet()) {
-            all.add(new Destruction(
-                    Destruction.Kind.DATA_DIRECTORY,
-                    "the data directory of %s is %s"
-                            .formatted(
-                                    id,
-                                    id.equals(plan.host())
-                                            ? "replaced; it is kept as data.before-restore-*"
-                                            : "rewound, or replaced with a clone")));
-        }
-        context.seen().node(state.leader().orElseThrow().instance()).postgres().stream()
-                .flatMap(server -> server.userSlots().ready().stream())
-                .forEach(slot -> all.add(new Destruction(
-                        Destruction.Kind.SLOT, "replication slot %s, which no backup contains".formatted(slot))));
-        all.addAll(CatalogPlans.ofRestore(state.settings()));
-        return all;
+                made.warnings(),
+                Optional.of(DestructionBody.of(state.name(), made.destroys())),
+                PlanBody.all(Stream.of(made)));
     }
 
     private static String lostCommits(ClusterState state, Restoration asked, RestorePlan plan) {

@@ -1,20 +1,29 @@
 package io.matriarch.http.wire.internal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.explain.internal.discard.DestructionBody;
+import io.matriarch.explain.internal.plan.PlanBody;
+import io.matriarch.explain.internal.plan.Planned;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Schema;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a takeover of a cluster's repositories would do.
  *
  * @param repositories one sentence for each: the age of its newest WAL
  * @param destroys the backups that the cluster's retention deletes afterwards
+ * @param plans what the command does, for each cluster or host
  */
 @Schema("StanzaTakeoverPlan")
 public record StanzaTakeoverPlanBody(
-        @Is(ClusterName.class) String cluster, List<String> repositories, List<DestructionBody> destroys) {
+        @Is(ClusterName.class) String cluster,
+        List<String> repositories,
+        List<DestructionBody> destroys,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<PlanBody>> plans)
+        implements Planned {
 
     public StanzaTakeoverPlanBody {
         repositories = List.copyOf(repositories);

@@ -93,7 +93,11 @@ public final class InventoryKeys {
             TypedReader::bool,
             DEFAULTS.checksums());
     public static final Scalar<Optional<Boolean>> SAFEGUARD = declare(
-            key("pg_safeguard", SAME_ON_ALL_HOSTS, false, "Refuse `remove --delete-data`.")
+            key(
+                            "pg_safeguard",
+                            SAME_ON_ALL_HOSTS,
+                            false,
+                            "Refuse `remove --delete-data`, and an `apply` that drops a database or schema. It does not refuse `remove` without that flag, `reinit`, `restore`, `upgrade --confirm` or `--rollback`, or the drop of a role or extension.")
                     .shownAs(ClusterSettings::isGuarded),
             optional(TypedReader::bool),
             Optional.empty());

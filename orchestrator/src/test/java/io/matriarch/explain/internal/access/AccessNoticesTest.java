@@ -118,7 +118,7 @@ class AccessNoticesTest {
         var before = ApplyPlanTest.running(orders(USERS, DENIED).spec());
         var after = ApplyPlanTest.running(
                 AccessNotices.inForce(orders(USERS, DENIED)).spec());
-        var reported = List.of("orders-1: " + LostAccess.CONDITION + "clerk, intruder");
+        var reported = LostAccess.condition(List.of("clerk", "intruder")).list(LostAccess.ROLES);
 
         assertThat(AccessNotices.bypassing(before, List.of())).containsExactly("clerk");
         assertThat(AccessNotices.bypassing(before, reported)).containsExactly("clerk", "intruder");

@@ -1,28 +1,27 @@
 package io.matriarch.host.internal.etcd;
 
-import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.spec.DeclaredRole;
-import java.time.Duration;
-import io.matriarch.cluster.internal.host.FleetHost;
-import io.matriarch.runtime.internal.HostAliases;
-import io.matriarch.protocol.internal.host.HostOrder;
-import io.matriarch.protocol.internal.host.HostRequest;
-import io.matriarch.protocol.event.InstanceAdded;
-import io.matriarch.protocol.spec.InstanceSpec;
-import java.util.List;
-import java.util.Map;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.id.OperationId;
-import java.util.Optional;
-import io.matriarch.testing.Scene;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cluster.internal.host.FleetHost;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.InstanceAdded;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.host.HostOrder;
+import io.matriarch.protocol.internal.host.HostRequest;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.runtime.internal.HostAliases;
+import io.matriarch.testing.Scene;
 import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 final class InstanceAddressesTest {
 

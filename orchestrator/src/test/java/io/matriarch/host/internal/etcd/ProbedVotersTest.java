@@ -1,23 +1,21 @@
 package io.matriarch.host.internal.etcd;
 
-import io.matriarch.runtime.internal.HostAliases;
-import java.net.InetAddress;
-import java.util.Optional;
-
-import io.matriarch.protocol.agent.EtcdAccess;
-import io.matriarch.lease.internal.EtcdConnection;
-import java.io.IOException;
-import java.time.InstantSource;
-import java.util.List;
-import io.matriarch.testing.Scene;
-import io.matriarch.runtime.Sleeper;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.matriarch.cluster.internal.host.EtcdHosts;
+import io.matriarch.lease.internal.EtcdConnection;
+import io.matriarch.protocol.agent.EtcdAccess;
+import io.matriarch.runtime.Sleeper;
+import io.matriarch.runtime.internal.HostAliases;
+import io.matriarch.testing.Scene;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ProbedVotersTest {

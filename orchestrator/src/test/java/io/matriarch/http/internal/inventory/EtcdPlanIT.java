@@ -2,16 +2,20 @@ package io.matriarch.http.internal.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.http.javadsl.model.HttpRequest;
+import akka.util.ByteString;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.dcs.internal.EtcdChanges;
 import io.matriarch.dcs.internal.EtcdSettings;
 import io.matriarch.dcs.internal.ServerEtcd;
+import io.matriarch.http.internal.route.Call;
+import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.Login;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.lease.internal.EtcdConnection;
-import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.Refusal;
@@ -24,10 +28,12 @@ import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.FakeClusters;
 import io.matriarch.testing.MemorySecrets;
 import io.matriarch.testing.TestEtcd;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -106,7 +112,13 @@ final class EtcdPlanIT {
                 .apply(
                         read.inventory().cluster(CLUSTER).orElseThrow().spec(),
                         clusters,
-                        new Attribution("root", Optional.empty(), Optional.empty()),
+                        new Call(
+                                HttpRequest.create("/v1/apply"),
+                                Contract.of(""),
+                                new TreeMap<>(),
+                                ByteString.emptyByteString(),
+                                Login.CONFIGURED,
+                                () -> Duration.ofMinutes(1)),
                         new Journal(clusters, Runnable::run))
                 .toCompletableFuture()
                 .join();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.http.DecidingApi;
 import io.matriarch.http.TestApi;
-import io.matriarch.http.internal.inventory.ApplyResource;
+import io.matriarch.http.internal.inventory.InventoryRequests;
 import io.matriarch.http.internal.route.Journal;
 import io.matriarch.http.wire.ApplyRequest;
 import io.matriarch.inventory.internal.HostLookup;
@@ -132,7 +132,7 @@ class PlacementsTest {
 
     private List<Placements.Conflict> conflicts(String variables) {
         var text = DecidingApi.inventory(cluster("mine", "10.0.0.2", variables));
-        var clusters = ApplyResource.read(
+        var clusters = InventoryRequests.read(
                         new ApplyRequest("test.yml", text, Optional.empty(), Optional.empty()), HostLookup.NONE)
                 .clusters()
                 .values();

@@ -1,8 +1,7 @@
 package io.matriarch.protocol.internal.backup;
 
-import io.matriarch.protocol.internal.condition.OlderSentences;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.internal.condition.OlderSentences;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,15 +1,23 @@
 package io.matriarch.protocol.internal.condition;
 
-import java.util.stream.Stream;
-
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.internal.ClosedPrimary;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads from a sentence what release 0.4.0 recorded in no field. Ask it only where that field is absent. The texts are that release's, and never
  * follow a change of today's wording.
  */
 public final class OlderSentences {
+
+    private static final Pattern CLOSED =
+            Pattern.compile("cannot open a new connection to the primary ([^ ;]+)(?:; it can to (.+))?");
+    private static final Pattern BROKEN_PROXY =
+            Pattern.compile("(haproxy|pgbouncer|pgbouncer-leader):? (?!is not installed)");
 
     private OlderSentences() {}
 
@@ -47,5 +55,23 @@ public final class OlderSentences {
                 .map(sentence -> sentence.replaceAll("^ALTER SYSTEM overrides | on this instance$", ""))
                 .flatMap(names -> Stream.of(names.split("[, ]+")))
                 .toList();
+    }
+
+    /** The condition that an entry of the {@code troubles} of an agent up to 0.4.0 stands for. */
+    public static Condition condition(String trouble) {
+        var closed = CLOSED.matcher(trouble);
+        var proxy = BROKEN_PROXY.matcher(trouble);
+        if (trouble.equals(AgentReport.HANDS_OFF)) {
+            return Condition.of(Condition.Code.HANDS_OFF, trouble);
+        } else if (trouble.startsWith(AgentReport.ADVICE)) {
+            return Condition.of(Condition.Code.ADVICE, trouble.substring(AgentReport.ADVICE.length()));
+        } else if (closed.matches()) {
+            return Condition.of(Condition.Code.PRIMARY_CLOSED, trouble)
+                    .with(ClosedPrimary.PRIMARY, closed.group(1))
+                    .with(ClosedPrimary.REACHED, Objects.requireNonNullElse(closed.group(2), ""));
+        }
+        return proxy.lookingAt()
+                ? Condition.about(Condition.Code.SIDECAR_FAILING, proxy.group(1), trouble)
+                : Condition.of(Condition.Code.OTHER, trouble);
     }
 }

@@ -55,7 +55,10 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
         }
 
         private boolean isKindOf(String entry) {
-            return Stream.of(values()).filter(kind -> entry.startsWith(kind.spelling)).findFirst().equals(Optional.of(this));
+            return Stream.of(values())
+                    .filter(kind -> entry.startsWith(kind.spelling))
+                    .findFirst()
+                    .equals(Optional.of(this));
         }
     }
 
@@ -131,7 +134,10 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
 
     /** The same as if nothing of that kind were missing. */
     public Software ignoring(Missing kind) {
-        return new Software(collations, missing.stream().filter(what -> !kind.isKindOf(what)).toList(), verified);
+        return new Software(
+                collations,
+                missing.stream().filter(what -> !kind.isKindOf(what)).toList(),
+                verified);
     }
 
     /** Whether it lacks something of that kind that {@code other} does not lack. */

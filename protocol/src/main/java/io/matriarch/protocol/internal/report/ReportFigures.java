@@ -41,7 +41,8 @@ record ReportFigures(LongUnaryOperator replace) {
                 report.storage(),
                 report.site().map(this::site),
                 report.clients(),
-                report.onlyMember());
+                report.onlyMember(),
+                report.conditions());
     }
 
     private PostgresReport server(PostgresReport server) {

@@ -1,7 +1,5 @@
 package io.matriarch.agent.postgres.internal.backup;
 
-import io.matriarch.recovery.internal.RestorePlan;
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.internal.directory.DataReplacement;
 import io.matriarch.agent.postgres.internal.directory.RestoredData;
@@ -14,6 +12,7 @@ import io.matriarch.agent.postgres.internal.wal.ReplayedWal;
 import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.internal.disk.DiskLimits;
 import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.recovery.internal.ScratchSpace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,8 +39,9 @@ public record RestoreCheck(Home home, RestoreSources.Source source, RecoveryTarg
         private static final long serialVersionUID = 1;
 
         LaterTablespace(RestorePlan plan) {
-            super("a tablespace was created after backup %s began, and replaying that would write to its location, which may be in use: use a later backup, or a new cluster on other hosts (pg_pitr)"
-                    .formatted(plan.backup().label()));
+            super(
+                    "a tablespace was created after backup %s began, and replaying that would write to its location, which may be in use: use a later backup, or a new cluster on other hosts (pg_pitr)"
+                            .formatted(plan.backup().label()));
         }
     }
 

@@ -100,8 +100,8 @@ public final class SoftwareSurvey {
                 }
             }
             if (found.isEmpty() && firstAnswers.hasPassed()) {
-                databases.forEach(database ->
-                        rows.putIfAbsent(database, List.of(Software.Missing.SURVEY.row(database))));
+                databases.forEach(
+                        database -> rows.putIfAbsent(database, List.of(Software.Missing.SURVEY.row(database))));
             }
             if (asksAll) {
                 due = waiting.deadline(INTERVAL.plusNanos(

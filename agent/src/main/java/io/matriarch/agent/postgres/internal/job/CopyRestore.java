@@ -11,7 +11,6 @@ import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.Preparation;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
-import io.matriarch.recovery.internal.RestorePlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -51,7 +50,8 @@ record CopyRestore(JobRun run, int niceness) {
             restore(source, target);
         } catch (IOException e) {
             // No manifest shows a tablespace that was created and dropped again.
-            var isTooOld = e instanceof RestoreCheck.LaterTablespace || e.getCause() instanceof RestoreCheck.LaterTablespace;
+            var isTooOld =
+                    e instanceof RestoreCheck.LaterTablespace || e.getCause() instanceof RestoreCheck.LaterTablespace;
             if (source.equals(sources.getFirst()) || !isTooOld) {
                 throw e;
             }

@@ -256,7 +256,10 @@ public final class DeclaredParameters {
 
     /** What the server says, with what is known here; {@code version} is the declared major one. */
     public PostgresReport complete(
-            PostgresReport said, Optional<Integer> version, Optional<ContentsReport> contents, AutoConfiguration.Alterations altered) {
+            PostgresReport said,
+            Optional<Integer> version,
+            Optional<ContentsReport> contents,
+            AutoConfiguration.Alterations altered) {
         var substitute = said.version()
                 .map(full -> full / 10_000)
                 .filter(major -> version.isPresent() && !version.get().equals(major));

@@ -1,7 +1,6 @@
 package io.matriarch.agent.postgres.internal.server;
 
 import io.matriarch.agent.postgres.Commands;
-import io.matriarch.protocol.agent.AgentReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,10 +38,10 @@ public record PoolerVersion(int major, int minor) {
     }
 
     public Optional<String> advice() {
-        return Optional.of((AgentReport.ADVICE
-                                + "PgBouncer %d.%d cannot pool prepared statements, so JDBC clients fail with \"prepared statement already exists\":"
-                                + " install PgBouncer 1.21 or newer, or add prepareThreshold=0 to their URL, or declare pgbouncer_poolmode: session")
-                        .formatted(major, minor))
+        return Optional.of(
+                        ("PgBouncer %d.%d cannot pool prepared statements, so JDBC clients fail with \"prepared statement already exists\":"
+                                        + " install PgBouncer 1.21 or newer, or add prepareThreshold=0 to their URL, or declare pgbouncer_poolmode: session")
+                                .formatted(major, minor))
                 .filter(_ -> !tracksPreparedStatements());
     }
 }

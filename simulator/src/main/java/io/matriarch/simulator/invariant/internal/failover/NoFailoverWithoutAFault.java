@@ -145,6 +145,7 @@ public final class NoFailoverWithoutAFault implements Checker {
                     ClusterCommand.Rotate _,
                     ClusterCommand.Host _,
                     ClusterCommand.WithoutTermination _,
+                    ClusterCommand.WithOptions _,
                     ClusterCommand.Site _,
                     ClusterCommand.StartJob _,
                     ClusterCommand.Resume _,

@@ -136,7 +136,8 @@ public final class TheBestIsPromoted implements Checker {
         if (event instanceof FailoverStarted started && !isSafeAnyway(started, leader.get())) {
             judge(atNanos, writer, leader.get(), choice(started, leader.get()));
         } else if (event
-                instanceof SwitchoverStarted(var _, var _, var _, var to, var candidates, var reason, var _, var _, var _)) {
+                instanceof
+                SwitchoverStarted(var _, var _, var _, var to, var candidates, var reason, var _, var _, var _)) {
             ofOwnAccord = reason.isPresent();
             judge(
                     atNanos,

@@ -1,4 +1,4 @@
-package io.matriarch.cluster;
+package io.matriarch.cluster.internal.command;
 
 import io.matriarch.failover.CandidateRanking;
 import io.matriarch.failover.FailoverPolicy;
@@ -23,13 +23,14 @@ import java.util.Optional;
  * writable. The standby leader is promoted if it is healthy. One that is unreachable may renew its lease for ever, so another member is
  * promoted in its place; that needs no fencing, because a standby leader accepts no writes.
  */
-final class Promotion {
+public final class Promotion {
     /** In timeouts of a promotion. */
     private static final int LONGEST_TURN = 30;
 
     private Promotion() {}
 
-    static Optional<PromotionStarted> event(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+    public static Optional<PromotionStarted> event(
+            ClusterState state, Observations seen, Instant now, IdGenerator ids) {
         var isWanted = state.isStandby() && state.settings().inside().upstream().isEmpty();
         if (!isWanted || state.change().isPresent() || seen.key() instanceof LeaderKey.Unknown) {
             return Optional.empty();
@@ -57,7 +58,7 @@ final class Promotion {
      *
      * @param failure why that one is waited for no longer
      */
-    static Optional<PromotionStarted> again(
+    public static Optional<PromotionStarted> again(
             ClusterState state,
             Observations seen,
             LeadershipChange.Failover change,
@@ -88,7 +89,7 @@ final class Promotion {
     }
 
     /** Whether an abort would leave writes waiting for the standby leader. The operation goes on then, so that any member that returns is promoted. */
-    static boolean outlastsItsTimeout(ClusterState state, Observations seen, LeadershipChange.Failover change) {
+    public static boolean outlastsItsTimeout(ClusterState state, Observations seen, LeadershipChange.Failover change) {
         return change.upstream().isPresent()
                 && state.leader()
                         .filter(leader -> !hasBegun(leader, seen)
@@ -146,7 +147,7 @@ final class Promotion {
     }
 
     /** The standby leader's epoch, where {@code change} promotes another member in its place. */
-    static Optional<Epoch> replacedEpoch(ClusterState state, LeadershipChange.Failover change) {
+    public static Optional<Epoch> replacedEpoch(ClusterState state, LeadershipChange.Failover change) {
         return state.leader()
                 .filter(leader ->
                         change.upstream().isPresent() && !leader.instance().equals(change.to()))
@@ -154,7 +155,7 @@ final class Promotion {
     }
 
     /** Why a substitute will never get the leader key. */
-    static Optional<String> overtaken(ClusterState state, Observations seen, LeadershipChange.Failover change) {
+    public static Optional<String> overtaken(ClusterState state, Observations seen, LeadershipChange.Failover change) {
         return replacedEpoch(state, change)
                 .filter(standby -> standby.isBefore(seen.recordedEpoch())
                         && seen.recordedEpoch().isBefore(change.epoch()))

@@ -1,4 +1,4 @@
-package io.matriarch.cluster;
+package io.matriarch.cluster.internal.command;
 
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -28,7 +28,8 @@ final class SlotReadiness {
         return Optional.of(new Refusal.NotReady(
                 state.name(),
                 "on %s, %s. Wait, choose another candidate, or drop the slot"
-                        .formatted(candidate, String.join("; ", lacking))));
+                        .formatted(candidate, String.join("; ", lacking)),
+                Optional.of(Refusal.NotReady.SLOTS_NOT_READY)));
     }
 
     private static SlotReport slots(Observations seen, InstanceId instance) {

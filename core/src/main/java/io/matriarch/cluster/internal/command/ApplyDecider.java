@@ -1,0 +1,151 @@
+package io.matriarch.cluster.internal.command;
+
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.catalog.CatalogDecisions;
+import io.matriarch.cluster.internal.etcd.EtcdMoveOperation;
+import io.matriarch.cluster.internal.journal.JournalGap;
+import io.matriarch.cluster.internal.rollout.RolloutProgress;
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Rollout;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterReconfigured;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.InstanceAdded;
+import io.matriarch.protocol.event.InstanceRedeclared;
+import io.matriarch.protocol.event.PromotionStarted;
+import io.matriarch.protocol.event.RolloutStarted;
+import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.ParameterChange;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides {@code apply} and the addition of an instance. */
+public record ApplyDecider(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+
+    public Decision register(ClusterSpec spec) {
+        var events = new ArrayList<ClusterEvent>();
+        events.add(new ClusterRegistered(spec.name(), spec.settings().datedAt(now), now));
+        spec.instances().forEach(instance -> events.add(new InstanceAdded(instance, now)));
+        CatalogDecisions.onApply(state, spec.settings(), spec, now).ifPresent(events::add);
+        return new Decision.Accepted(Optional.empty(), events);
+    }
+
+    public Decision converge(ClusterSpec spec) {
+        var contradictions = new ArrayList<String>();
+        var events = new ArrayList<ClusterEvent>();
+        for (var declared : spec.instances()) {
+            var known = state.instance(declared.id());
+            if (known.isPresent()) {
+                contradiction(known.get(), declared).ifPresent(contradictions::add);
+                var next = known.get().spec().usedAs(declared);
+                if (!next.equals(known.get().spec())) {
+                    events.add(new InstanceRedeclared(next, now));
+                }
+            } else {
+                addressInUse(declared).ifPresent(contradictions::add);
+                events.add(new InstanceAdded(declared, now));
+            }
+        }
+        var settings = SitePair.inForce(state, spec.settings())
+                .asDated(state.settings(), now)
+                .datedAt(now);
+        if (!settings.equals(state.settings())) {
+            events.add(new ClusterReconfigured(settings, now));
+        }
+        if (settings.inside().upstream().isPresent()
+                && !state.isStandby()
+                && (state.leader().isPresent() || state.change().isPresent())) {
+            contradictions.add(
+                    "%1$s has data of its own, so it cannot become a standby cluster of %2$s; take pg_upstream out of the inventory. To replace its data by a copy of %2$s, and lose every row that only %1$s has, run `matriarch remove %1$s --delete-data` first"
+                            .formatted(
+                                    state.name(), settings.inside().upstream().get()));
+        }
+        if (!contradictions.isEmpty()) {
+            return new Decision.Refused(new Refusal.Contradiction(contradictions));
+        }
+        var unknownDrop = CatalogDecisions.objection(state, settings, spec);
+        if (unknownDrop.isPresent()) {
+            return new Decision.Refused(new Refusal.NotReady(state.name(), unknownDrop.get()));
+        }
+        CatalogDecisions.onApply(state, settings, spec, now).ifPresent(events::add);
+        spec.etcdDestination()
+                .ifPresent(to -> events.add(EtcdMoveOperation.start(new DecisionContext(state, seen, now, ids), to)));
+        var rollout = rollout(after(events), events);
+        var next = after(events);
+        var promotion = Promotion.event(next, seen, now, ids).filter(_ -> !JournalGap.exists(state, seen));
+        promotion.ifPresent(events::add);
+        return new Decision.Accepted(promotion.map(PromotionStarted::operation).or(() -> rollout), events);
+    }
+
+    private ClusterState after(List<ClusterEvent> events) {
+        return events.stream().reduce(state, ClusterState::evolve, (_, last) -> last);
+    }
+
+    /** Parameters are brought to the servers; also those of before, when something still waits for a restart. */
+    private Optional<OperationId> rollout(ClusterState declared, List<ClusterEvent> events) {
+        var changed = state.instances().keySet().stream()
+                .flatMap(id -> ParameterChange.of(state.settingsOf(id), declared.settingsOf(id)).names().stream())
+                .distinct()
+                .sorted()
+                .toList();
+        var underWay = state.rollout().map(Rollout::operation);
+        if (changed.isEmpty() && underWay.isPresent()) {
+            return underWay;
+        }
+        if (state.leader().isEmpty() || (changed.isEmpty() && !isAnythingLeftToRollOut())) {
+            return Optional.empty();
+        }
+        state.rollout()
+                .ifPresent(before -> events.add(before.abandoned("superseded by a newer parameter change", now)));
+        var operation = ids.next();
+        events.add(new RolloutStarted(operation, changed, now));
+        return Optional.of(operation);
+    }
+
+    private boolean isAnythingLeftToRollOut() {
+        return state.instances().keySet().stream()
+                .flatMap(id -> seen.node(id).postgres().flatMap(PostgresReport::parameters).stream())
+                .anyMatch(parameters -> parameters.waits()
+                        || !parameters.refused().isEmpty()
+                        || RolloutProgress.awaitsLowerValue(state, seen, parameters));
+    }
+
+    private Optional<String> contradiction(InstanceState known, InstanceSpec declared) {
+        if (!known.spec().address().equals(declared.address())) {
+            return Optional.of("%s runs on %s but the inventory declares it on %s; remove it and add it again"
+                    .formatted(declared.id(), known.spec().address(), declared.address()));
+        }
+        return state.isLedBy(declared.id()) && !declared.role().mayLead()
+                ? Optional.of(
+                        "%s is the leader and cannot be declared %s, a role that is never promoted; switch over first"
+                                .formatted(declared.id(), declared.role()))
+                : Optional.empty();
+    }
+
+    private Optional<String> addressInUse(InstanceSpec declared) {
+        return state.instances().values().stream()
+                .filter(other -> other.spec().address().equals(declared.address()))
+                .findFirst()
+                .map(other -> "node %s is in use by %s".formatted(declared.address(), other.id()));
+    }
+
+    public Decision add(InstanceSpec instance) {
+        if (state.instance(instance.id()).isPresent()) {
+            return new Decision.Refused(new Refusal.AlreadyDeclared(instance.id()));
+        }
+        return addressInUse(instance)
+                .<Decision>map(why -> new Decision.Refused(new Refusal.Contradiction(List.of(why))))
+                .orElseGet(() -> new Decision.Accepted(Optional.empty(), List.of(new InstanceAdded(instance, now))));
+    }
+}

@@ -1,0 +1,195 @@
+package io.matriarch.cluster.internal.command;
+
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.journal.AdoptionProgress;
+import io.matriarch.cluster.internal.journal.EarlierData;
+import io.matriarch.failover.CandidateRanking;
+import io.matriarch.failover.FailoverDecision;
+import io.matriarch.failover.FailoverPolicy;
+import io.matriarch.failover.LeaderCondition;
+import io.matriarch.failover.LossBound;
+import io.matriarch.failover.Observations;
+import io.matriarch.failover.Timings;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.WalDamage;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides the switchovers and failovers that are asked for. */
+public record LeaderDecider(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+
+    /** How far behind the candidate of a switchover may be: what is shipped within the shutdown. */
+    private static final long SWITCHOVER_LAG_BYTES = 16L << 20;
+
+    public Decision switchover(ClusterCommand.Switchover command) {
+        var refusal = refusalOfChange(command.candidate());
+        if (refusal.isPresent()) {
+            return new Decision.Refused(refusal.get());
+        }
+        var leader = state.leader().orElseThrow();
+        if (!isWell(leader)) {
+            return new Decision.Refused(new Refusal.NotReady(
+                    state.name(),
+                    "its leader %s is unhealthy; use `matriarch failover` instead".formatted(leader.instance())));
+        }
+        var ranking = rank(leader, SWITCHOVER_LAG_BYTES, true);
+        var chosen = choose(ranking, command.candidate());
+        var slots = chosen.or(command::candidate)
+                .flatMap(candidate -> SlotReadiness.objection(state, seen, leader.instance(), candidate));
+        if (slots.isPresent()) {
+            return new Decision.Refused(slots.get());
+        }
+        if (chosen.isEmpty()) {
+            return new Decision.Refused(noCandidate(ranking, command.candidate()));
+        }
+        var operation = ids.next();
+        if (state.isStandby()) {
+            return new Decision.Accepted(
+                    Optional.of(operation),
+                    List.of(new FailoverDecision(state, seen, now)
+                            .standbyLeaderSwitchover(operation, chosen.get(), ranking)));
+        }
+        return new Decision.Accepted(
+                Optional.of(operation),
+                List.of(new SwitchoverStarted(
+                        operation,
+                        seen.nextAfter(state.epoch()),
+                        leader.instance(),
+                        chosen.get(),
+                        ranking.choosing(chosen.get()),
+                        now)));
+    }
+
+    private Optional<Refusal> refusalOfChange(Optional<InstanceId> candidate) {
+        if (state.leader().isEmpty()) {
+            return Optional.of(new Refusal.NotReady(state.name(), "it has no leader yet"));
+        }
+        if (seen.key() instanceof LeaderKey.Unknown(var why)) {
+            return Optional.of(new Refusal.NotReady(
+                    state.name(), "etcd is unreachable, so no instance can acquire the leader key: " + why));
+        }
+        return candidate.filter(state::isLedBy).map(Refusal.AlreadyLeads::new);
+    }
+
+    private boolean isWell(Leadership leader) {
+        return seen.node(leader.instance()).isAttached()
+                && LeaderCondition.of(state, leader, seen, timings(), now) instanceof LeaderCondition.Well;
+    }
+
+    public Decision failover(ClusterCommand.Failover command) {
+        if (command.force() && EarlierData.concerns(state)) {
+            return AdoptionProgress.force(new DecisionContext(state, seen, now, ids), command);
+        }
+        var readable = command.candidate()
+                .filter(id -> command.force() && state.isLedBy(id) && !state.isStandby())
+                .flatMap(id -> seen.node(id).storage().damage())
+                .flatMap(WalDamage::readable);
+        var refusal = refusalOfChange(command.candidate().filter(_ -> readable.isEmpty()));
+        if (refusal.isPresent()) {
+            return new Decision.Refused(refusal.get());
+        }
+        var leader = state.leader().orElseThrow();
+        if (readable.isPresent()) {
+            var forced = new FailoverDecision(state, seen, now)
+                    .forcedOnDamagedLeader(ids.next(), leader, readable.get(), evidenceOf(leader, command));
+            return new Decision.Accepted(Optional.of(forced.operation()), List.of(forced));
+        }
+        if (state.isQuorum() && !(command.force() && mayOnlyBeForced(leader, command))) {
+            return revocation(leader, command);
+        }
+        var unfenced = FailoverPolicy.signsOfLife(state, leader, seen, now);
+        if (unfenced.isPresent()) {
+            return new Decision.Refused(new Refusal.Unfenced(leader.instance(), unfenced.get()));
+        }
+        var unbounded = LossBound.objection(state, leader, seen).filter(_ -> !command.force());
+        if (unbounded.isPresent()) {
+            return new Decision.Refused(new Refusal.NoCandidate(List.of(unbounded.get())));
+        }
+        var ranking =
+                rank(leader, command.force() ? Long.MAX_VALUE : state.settings().rpoBytes(), false);
+        var chosen = choose(ranking, command.candidate());
+        if (chosen.isEmpty()) {
+            return new Decision.Refused(noCandidate(ranking, command.candidate()));
+        }
+        var operation = ids.next();
+        return new Decision.Accepted(
+                Optional.of(operation),
+                List.of(new FailoverDecision(state, seen, now)
+                        .manual(operation, chosen.get(), ranking, reasonOf(command), evidenceOf(leader, command))));
+    }
+
+    /** Whether, in quorum mode, what is wanted may lose something: whoever else can take over loses nothing, also by force. */
+    private boolean mayOnlyBeForced(Leadership leader, ClusterCommand.Failover command) {
+        return command.candidate().isPresent()
+                || FailoverPolicy.revocable(state, leader, seen, now).isEmpty();
+    }
+
+    /** In quorum mode the most advanced of those that have pledged leads: who that is shows only then. */
+    private Decision revocation(Leadership leader, ClusterCommand.Failover command) {
+        var standbys = FailoverPolicy.revocable(state, leader, seen, now);
+        if (command.candidate().isPresent() || standbys.isEmpty()) {
+            return new Decision.Refused(new Refusal.NoCandidate(List.of(
+                    command.candidate().isPresent()
+                            ? "with pg_rpo 0 a failover always promotes the most advanced standby: leave out --candidate, and switch over afterwards, or add --force to accept a loss"
+                            : FailoverPolicy.pledgeArithmetic(state, leader, seen, now))));
+        }
+        var operation = ids.next();
+        return new Decision.Accepted(
+                Optional.of(operation),
+                List.of(new RevocationStarted(
+                        operation,
+                        seen.nextAfter(state.epoch()),
+                        leader.instance(),
+                        standbys.get().record(),
+                        standbys.get().revision(),
+                        reasonOf(command),
+                        state.suspicion().map(s -> s.lastWellAt()).orElse(now),
+                        state.suspicion().map(s -> s.since()).orElse(now),
+                        evidenceOf(leader, command),
+                        now)));
+    }
+
+    private static String reasonOf(ClusterCommand.Failover command) {
+        return command.force() ? "an operator forced a failover" : "an operator requested a failover";
+    }
+
+    private List<Evidence> evidenceOf(Leadership leader, ClusterCommand.Failover command) {
+        var condition = LeaderCondition.of(state, leader, seen, timings(), now);
+        var evidence = new ArrayList<>(FailoverPolicy.evidenceOf(leader, condition, seen, now));
+        evidence.add(new Evidence.OrderedByOperator(command.force(), now));
+        return evidence;
+    }
+
+    private CandidateRanking rank(Leadership leader, long mayLackBytes, boolean planned) {
+        var recently = now.minus(timings().silence());
+        var end = FailoverPolicy.lastKnownEnd(state, seen);
+        return CandidateRanking.of(
+                state, leader, seen, new CandidateRanking.Bar(recently, end, mayLackBytes, false, planned));
+    }
+
+    private static Optional<InstanceId> choose(CandidateRanking ranking, Optional<InstanceId> wanted) {
+        return wanted.isPresent()
+                ? wanted.filter(ranking::isEligible)
+                : ranking.best().map(verdict -> verdict.instance());
+    }
+
+    private static Refusal noCandidate(CandidateRanking ranking, Optional<InstanceId> wanted) {
+        return new Refusal.NoCandidate(ranking.reasons(wanted));
+    }
+
+    private Timings timings() {
+        return Timings.of(state.settings());
+    }
+}

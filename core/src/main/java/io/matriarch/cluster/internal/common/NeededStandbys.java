@@ -1,0 +1,66 @@
+package io.matriarch.cluster.internal.common;
+
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.cluster.Zones;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
+import java.util.List;
+
+/** Which standbys the commits of a cluster depend on. Plans, guards and the drain of a host all ask here. */
+public final class NeededStandbys {
+
+    private NeededStandbys() {}
+
+    /** Whether {@code primary} could have a synchronous set among {@code standbys}. */
+    public static boolean areEnough(ClusterState state, InstanceId primary, List<InstanceId> standbys) {
+        var able = standbys.stream()
+                .filter(id -> state.instance(id).orElseThrow().spec().mayAcknowledge())
+                .toList();
+        return state.standbysOf(Zones.of(state).synchronousFor(primary, able)).count(able) > 0;
+    }
+
+    /** Whether commits would wait for as long as only {@code standbys} stream. */
+    public static boolean commitsWait(ClusterState state, InstanceId primary, List<InstanceId> standbys) {
+        return state.isQuorum()
+                && SyncPolicy.of(state.settings()).strict()
+                && !state.standbys().isEmpty()
+                && !areEnough(state, primary, standbys);
+    }
+
+    /** Whether commits go on now, and would wait without that standby. */
+    public static boolean isLast(DecisionContext context, InstanceId standby) {
+        var state = context.state();
+        var streaming = context.members(id -> streams(context, id));
+        var others = streaming.stream().filter(id -> !id.equals(standby)).toList();
+        return state.leader()
+                .map(Leadership::instance)
+                .filter(primary -> !commitsWait(state, primary, streaming) && commitsWait(state, primary, others))
+                .isPresent();
+    }
+
+    /** Whether it is a standby in service that receives WAL. */
+    public static boolean streams(DecisionContext context, InstanceId id) {
+        return runs(context, id)
+                && context.seen()
+                        .node(id)
+                        .postgres()
+                        .flatMap(PostgresReport::upstream)
+                        .filter(PostgresReport.Upstream::streaming)
+                        .isPresent();
+    }
+
+    /** Whether it is a standby in service, also while its primary is gone. */
+    public static boolean runs(DecisionContext context, InstanceId id) {
+        var node = context.seen().node(id);
+        var member = context.state().instance(id).orElseThrow();
+        return member.membership() == Membership.JOINED
+                && member.task().filter(task -> !task.kind().usesRepository()).isEmpty()
+                && !member.hostOrNone().phase().isOutOfService()
+                && node.isAttached()
+                && node.isRunningStandby();
+    }
+}

@@ -1,0 +1,74 @@
+package io.matriarch.cluster.internal.plan;
+
+import io.matriarch.cluster.ClusterDecider;
+import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.upgrade.UpgradeRequest;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The decision on an operator's command, with its plan. A dry run and the command itself get the same one.
+ *
+ * @param plan absent for a refusal, and if {@code failure} is present
+ * @param failure an internal error in the planning, which must not keep an operator from a failover
+ */
+public record PlannedDecision(
+        ClusterCommand command, Decision decision, Optional<Plan> plan, Optional<RuntimeException> failure) {
+
+    public static PlannedDecision of(DecisionContext context, ClusterCommand command) {
+        var decision = ClusterDecider.decide(context.state(), command, context.seen(), context.now(), context.ids());
+        if (!(decision instanceof Decision.Accepted accepted)) {
+            return new PlannedDecision(command, decision, Optional.empty(), Optional.empty());
+        }
+        var agreed = command instanceof ClusterCommand.WithOptions options
+                ? options.agreed()
+                : Optional.<List<String>>empty();
+        try {
+            var plan = Planner.of(
+                    DecisionContext.preview(context.state(), context.seen(), context.now()),
+                    command,
+                    accepted.events());
+            var checked = agreed.flatMap(plan::beyond)
+                    .<Decision>map(Decision.Refused::new)
+                    .orElse(decision);
+            return new PlannedDecision(
+                    command,
+                    checked,
+                    Optional.of(plan).filter(_ -> checked instanceof Decision.Accepted),
+                    Optional.empty());
+        } catch (RuntimeException bug) {
+            var refusal = new Refusal.Contradiction(
+                    List.of(
+                            "an internal error keeps the plan from being made; see the server's log. With --yes the command runs without one"));
+            var needsPlan = agreed.isPresent() || command.dryRun();
+            return new PlannedDecision(
+                    command, needsPlan ? new Decision.Refused(refusal) : decision, Optional.empty(), Optional.of(bug));
+        }
+    }
+
+    /** Adds the plan to the answer of an accepted command. */
+    public CommandAnswer.Accepted addedTo(CommandAnswer.Accepted answer) {
+        return plan.map(made -> answer.planned(made, command.dryRun() || isRehearsal(command)))
+                .orElse(answer);
+    }
+
+    /** The answer to a dry run in a cluster with that many events. */
+    public CommandAnswer preview(long sequence) {
+        var answer = CommandAnswer.preview(sequence, decision);
+        return answer instanceof CommandAnswer.Accepted accepted ? addedTo(accepted) : answer;
+    }
+
+    /** It is recorded in the journal, and its answer is that of a dry run all the same. */
+    private static boolean isRehearsal(ClusterCommand command) {
+        return switch (command) {
+            case ClusterCommand.WithOptions options -> isRehearsal(options.command());
+            case ClusterCommand.WithoutTermination(var inner) -> isRehearsal(inner);
+            case ClusterCommand.UpgradeMajor(UpgradeRequest.Start start, var _) -> start.dryRun();
+            default -> false;
+        };
+    }
+}

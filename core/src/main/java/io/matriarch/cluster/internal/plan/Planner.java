@@ -1,0 +1,207 @@
+package io.matriarch.cluster.internal.plan;
+
+import io.matriarch.cluster.ClusterDecider;
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.RunningOperations;
+import io.matriarch.cluster.internal.Admission;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.catalog.CatalogPlans;
+import io.matriarch.cluster.internal.drain.DrainWarnings;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.CatalogChangeOrdered;
+import io.matriarch.protocol.event.ClusterAdopted;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HandoverStarted;
+import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.event.JobStarted;
+import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.event.RolloutStarted;
+import io.matriarch.protocol.event.ScheduleCancelled;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.internal.discard.Destruction;
+import io.matriarch.protocol.internal.host.HostRequest;
+import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.spec.Maintenance;
+import io.matriarch.protocol.spec.ParameterChange;
+import java.util.List;
+
+/** Works out the {@link Plan} of an accepted command from the state before it and the events that its decider has chosen. */
+public final class Planner {
+
+    private final Draft plan;
+    private final ClusterState state;
+    private final MemberEffects members;
+    private final DataEffects data;
+
+    private Planner(Draft plan) {
+        this.plan = plan;
+        state = plan.state();
+        members = new MemberEffects(plan);
+        data = new DataEffects(plan);
+    }
+
+    /** @param events those with which {@code command} was accepted */
+    public static Plan of(DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
+        var plan = new Draft(before, events);
+        RunningOperations.commitWarning(before.state(), events).ifPresent(plan::warn);
+        DrainWarnings.of(before, events).forEach(plan::warn);
+        new Planner(plan).describe(command, events);
+        return plan.plan(command.word());
+    }
+
+    /** It has no default, so a new command does not compile without its plan. */
+    private void describe(ClusterCommand command, List<ClusterEvent> events) {
+        switch (command) {
+            case ClusterCommand.WithOptions c -> describe(c.command(), events);
+            case ClusterCommand.WithoutTermination c -> describe(c.command(), events);
+            case ClusterCommand.Apply _ -> apply();
+            case ClusterCommand.AddInstance(var spec) -> plan.step("clone %s on %s", spec.id(), spec.address());
+            case ClusterCommand.RemoveInstance c -> members.remove(c.instance(), c.deleteData());
+            case ClusterCommand.RemoveCluster _ -> members.removeAll();
+            case ClusterCommand.Adopt _, ClusterCommand.Release _ -> handover();
+            case ClusterCommand.Switchover _, ClusterCommand.Failover _ -> changeOfPrimary();
+            case ClusterCommand.Pause c ->
+                plan.step(
+                        c.handsOff().orElse(false)
+                                ? "suspend automatic failover, and stop the agents from starting or reconfiguring PostgreSQL"
+                                : "suspend automatic failover");
+            case ClusterCommand.Resume _ -> resume();
+            case ClusterCommand.Restart c -> members.restart(c.instance());
+            case ClusterCommand.Reinit c -> members.reinit(c.instance());
+            case ClusterCommand.Maintain c -> maintain(c, events);
+            case ClusterCommand.CancelSchedule _ ->
+                plan.events(ScheduleCancelled.class)
+                        .forEach(cancelled -> plan.step(
+                                "cancel the scheduled %s", cancelled.what().words()));
+            case ClusterCommand.AbortRestart _ -> plan.step("end the rolling restart after its current step");
+            case ClusterCommand.Unsupported c -> plan.step("record that %s is refused", c.name());
+            case ClusterCommand.UpgradeMajor c -> data.upgrade(c.request());
+            case ClusterCommand.Backup c -> data.backup(c);
+            case ClusterCommand.Restore _ -> data.restore();
+            case ClusterCommand.Rotate _ -> {
+                plan.step("give new system passwords to every agent, then set them on the primary");
+                plan.destroy(
+                        Destruction.Kind.PASSWORD,
+                        "the present passwords of the superuser, the replication role and the monitoring role");
+            }
+            case ClusterCommand.Abort c -> abort(c);
+            case ClusterCommand.StartJob _ -> plan.events(JobStarted.class).forEach(job -> plan.step("%s", job.plan()));
+            case ClusterCommand.Site c -> data.site(c.request(), events);
+            case ClusterCommand.Host(var id, var request, var _) -> {
+                switch (request) {
+                    case HostRequest.Queue(var order) -> members.drain(id, order);
+                    case HostRequest.Replace replace -> members.replace(id, replace);
+                    case HostRequest.Undrain _ -> members.undrain(id);
+                    case HostRequest.Promote _ -> changeOfPrimary();
+                    case HostRequest.Advance _, HostRequest.Wait _, HostRequest.Fail _ ->
+                        plan.step("go on with the work on the host of %s", id);
+                }
+            }
+        }
+    }
+
+    /** The steps are the differences from the inventory, which only the reader of that file knows. */
+    private void apply() {
+        plan.events(CatalogChangeOrdered.class)
+                .flatMap(ordered -> ordered.order().drops().stream())
+                .map(CatalogPlans::destruction)
+                .forEach(plan::destroy);
+        var restarted = plan.before.members(
+                id -> plan.events(RolloutStarted.class).findAny().isPresent()
+                        && !ParameterChange.of(
+                                        state.settingsOf(id), plan.after().settingsOf(id))
+                                .readAtStart()
+                                .isEmpty());
+        members.restartInTurn(
+                restarted,
+                plan.before
+                        .members(id -> !state.isLedBy(id)
+                                && Standing.of(state, id).asSynchronous().mayLead())
+                        .isEmpty());
+    }
+
+    private void handover() {
+        plan.events(HandoverStarted.class).forEach(started -> {
+            var all = HandoverStep.of(started.kind());
+            var rest = all.contains(started.step())
+                    ? all.subList(all.indexOf(started.step()), all.size())
+                    : List.of(started.step());
+            rest.forEach(step -> plan.step("%s", step.sentence()));
+            plan.clients("PostgreSQL keeps running, and nothing fails over meanwhile");
+            switch (started.kind()) {
+                case TO_PATRONI -> plan.protection("failover is up to Patroni");
+                case TO_REPLICATION -> plan.protection("no automatic failover, and nothing restarts PostgreSQL");
+                case FROM_PATRONI, FROM_REPLICATION -> {}
+            }
+        });
+    }
+
+    /** Also for the commands that end another operation this way. */
+    private void changeOfPrimary() {
+        plan.events(SwitchoverStarted.class).forEach(members::switchover);
+        plan.events(RevocationStarted.class).forEach(data::detach);
+        plan.events(FailoverStarted.class).forEach(data::failover);
+        data.rollback();
+        if (plan.events(ClusterAdopted.class).findAny().isPresent()
+                || state.leader().isEmpty()) {
+            plan.step("go on without the members that have not reported");
+            plan.loseCommits("unreported", "any commit that only another member has");
+        }
+    }
+
+    private void resume() {
+        plan.step("turn automatic failover on again");
+        state.suspicion()
+                .ifPresent(_ -> plan.warn("the primary is suspected to have failed, so a failover may start at once"));
+        handover();
+    }
+
+    /** A scheduled command is shown as it would run now. */
+    private void maintain(ClusterCommand.Maintain command, List<ClusterEvent> events) {
+        if (command.due().isPresent()) {
+            plan.step(
+                    "schedule a %s for %s",
+                    command.what().words(), command.due().get());
+            var now = new ClusterCommand.Maintain(command.what());
+            if (ClusterDecider.decide(state, now, plan.before.seen(), plan.before.now(), plan.before.ids())
+                    instanceof Decision.Accepted accepted) {
+                plan.include(of(plan.before, now, accepted.events()));
+            }
+        } else if (!events.isEmpty()) {
+            switch (command.what()) {
+                case Maintenance.Switchover _ -> changeOfPrimary();
+                case Maintenance.Restart restart -> members.restart(restart.instance());
+                case Maintenance.Reload(var id) -> plan.step("reload the configuration of %s", id);
+                case Maintenance.RollingRestart _ ->
+                    plan.events(RolloutStarted.class)
+                            .flatMap(started -> started.restart().stream())
+                            .forEach(members::restart);
+            }
+        }
+    }
+
+    private void abort(ClusterCommand.Abort command) {
+        RunningOperations.meantBy(command, plan.before)
+                .forEach(operation -> operation.endedBy(command).ifPresent(ending -> {
+                    plan.step("end %s, which loses %s", operation.title(), ending.loses());
+                    if (command.force() && operation.force().isPresent()) {
+                        plan.harm(
+                                Harm.Kind.DESTROYS_DATA,
+                                operation.id() + " " + operation.progress().phase(),
+                                "loses " + ending.loses());
+                    }
+                    if (operation.stage() == Admission.Stage.BRANCH) {
+                        plan.destroy(
+                                Destruction.Kind.DATA_DIRECTORY,
+                                "branch %s, with all that was written to it",
+                                operation.id());
+                    }
+                }));
+        members.removeAll();
+        plan.events(FailoverStarted.class).forEach(data::failover);
+        data.rollback();
+        handover();
+    }
+}

@@ -1,0 +1,64 @@
+package io.matriarch.cluster.internal.plan;
+
+import io.matriarch.cluster.internal.common.MemberNames;
+import io.matriarch.cluster.internal.common.NeededStandbys;
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.text.Amounts;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What guards the data of a cluster in {@code state}, while {@code primary} and {@code standbys} run. */
+record Protection(ClusterState state, InstanceId primary, List<InstanceId> standbys) {
+
+    List<String> sentences(Observations seen) {
+        return List.of(failover(), commits(), backups(seen));
+    }
+
+    private String failover() {
+        var candidates = standbys.stream()
+                .filter(id -> state.instance(id).orElseThrow().spec().mayLead()
+                        && !Standing.of(state, id).needsConsent())
+                .toList();
+        if (state.paused()) {
+            return "no automatic failover, because the cluster is paused";
+        }
+        return candidates.isEmpty()
+                ? "no automatic failover, because no standby can take over from " + primary
+                : "automatic failover from %s to one of: %s".formatted(primary, MemberNames.names(candidates));
+    }
+
+    private String commits() {
+        if (state.isStandby()) {
+            return "the cluster accepts no writes of its own";
+        }
+        if (NeededStandbys.commitsWait(state, primary, standbys)) {
+            return "commits wait, because no synchronous standby is left";
+        }
+        if (standbys.isEmpty() || (state.isQuorum() && !NeededStandbys.areEnough(state, primary, standbys))) {
+            return "a commit is acknowledged when only the primary has it";
+        }
+        return state.isQuorum()
+                ? "a synchronous standby has every acknowledged commit"
+                : "a failover may lose up to %s of commits (pg_rpo)"
+                        .formatted(Amounts.bytes(state.settings().rpoBytes()));
+    }
+
+    private String backups(Observations seen) {
+        if (state.settings().around().backups().isEmpty()) {
+            return "no backups are declared";
+        }
+        return Stream.concat(Stream.of(primary), standbys.stream())
+                .flatMap(id -> seen.node(id).report().flatMap(AgentReport::archive).stream())
+                .flatMap(archive -> archive.backups().stream())
+                .map(ArchiveReport.Backup::endedAt)
+                .max(Comparator.naturalOrder())
+                .map("the newest backup in reach ended at %s"::formatted)
+                .orElse("no running member has reported a backup");
+    }
+}

@@ -1,0 +1,228 @@
+package io.matriarch.cluster;
+
+import static io.matriarch.testing.Scene.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.plan.Guards;
+import io.matriarch.cluster.internal.plan.Harm;
+import io.matriarch.cluster.internal.plan.Plan;
+import io.matriarch.cluster.internal.plan.PlannedDecision;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.CatalogChangeOrdered;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterReconfigured;
+import io.matriarch.protocol.event.HostWorkChanged;
+import io.matriarch.protocol.event.InstanceRemoved;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.catalog.CatalogOrder;
+import io.matriarch.protocol.internal.discard.Destruction;
+import io.matriarch.protocol.internal.host.HostJob;
+import io.matriarch.protocol.internal.host.HostOrder;
+import io.matriarch.protocol.internal.host.HostRequest;
+import io.matriarch.protocol.internal.host.HostWork;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.Maintenance;
+import io.matriarch.testing.Scene;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The plans of commands, and the guards and agreements that rest on them. */
+final class PlansTest {
+
+    private static final ClusterCommand REMOVE_THIRD = new ClusterCommand.RemoveInstance(instance(3), false);
+
+    private static PlannedDecision decide(Scene scene, ClusterCommand command) {
+        var planned = PlannedDecision.of(DecisionContext.preview(scene.state(), scene.seen(), scene.now()), command);
+        assertThat(planned.failure()).isEmpty();
+        return planned;
+    }
+
+    private static Plan plan(Scene scene, ClusterCommand command) {
+        var planned = decide(scene, command);
+        assertThat(planned.decision()).isInstanceOf(Decision.Accepted.class);
+        return planned.plan().orElseThrow();
+    }
+
+    private static List<Harm.Kind> harms(Scene scene, ClusterCommand command) {
+        return plan(scene, command).harms().stream().map(Harm::kind).distinct().toList();
+    }
+
+    private static String refusal(Scene scene, ClusterCommand command) {
+        var refusal = ((Decision.Refused) decide(scene, command).decision()).refusal();
+        return refusal.code() + ": " + refusal.sentence();
+    }
+
+    private static ClusterCommand agreed(ClusterCommand command, Plan shown) {
+        var ids = shown.harms().stream().map(harm -> harm.id(shown.cluster())).toList();
+        return new ClusterCommand.WithOptions(command, false, false, Optional.of(ids));
+    }
+
+    private static ClusterCommand host(int seq, Optional<HostJob> job, boolean force) {
+        return new ClusterCommand.Host(
+                instance(seq),
+                new HostRequest.Queue(new HostOrder(new OperationId("host"), job, Optional.empty(), force)),
+                false);
+    }
+
+    private static Scene drained(Scene scene, int seq) {
+        var order = new HostOrder(new OperationId("drain"), Optional.empty(), Optional.empty(), false);
+        var work = new HostWork(order, HostWork.Phase.DRAINED, scene.now(), Optional.empty(), Optional.empty());
+        return scene.happened(new HostWorkChanged(instance(seq), work, scene.now()));
+    }
+
+    @Test
+    void everydayCommandsHaveStepsAndDoNoHarm() {
+        for (var scene : List.of(Scene.aCluster(), Scene.aQuorumCluster())) {
+            for (var command : List.of(
+                    new ClusterCommand.Switchover(Optional.empty()),
+                    new ClusterCommand.Pause(),
+                    new ClusterCommand.Restart(instance(2)),
+                    new ClusterCommand.AddInstance(
+                            new InstanceSpec(instance(4), new NodeAddress("10.9.9.9"), DeclaredRole.REPLICA)),
+                    new ClusterCommand.Release(false),
+                    host(2, Optional.empty(), false),
+                    REMOVE_THIRD)) {
+                var plan = plan(scene, command);
+                assertThat(plan.steps()).as(command.word()).isNotEmpty();
+                assertThat(plan.protection()).as(command.word()).isNotEmpty();
+                assertThat(plan.harms()).as(command.word()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void aPlanNamesWhatItStopsRebootsOrDestroys() {
+        var scene = Scene.aQuorumCluster();
+
+        assertThat(harms(scene, new ClusterCommand.RemoveCluster(false))).containsExactly(Harm.Kind.STOPS_CLUSTER);
+        assertThat(plan(scene, new ClusterCommand.RemoveCluster(true)).destroys())
+                .hasSize(3);
+        assertThat(harms(scene, new ClusterCommand.Restart(instance(1)))).containsExactly(Harm.Kind.STOPS_COMMITS);
+        assertThat(harms(scene, new ClusterCommand.Reinit(instance(2)))).containsExactly(Harm.Kind.DESTROYS_DATA);
+        assertThat(harms(scene, host(2, Optional.of(new HostJob(false, true)), false)))
+                .containsExactly(Harm.Kind.REBOOTS_HOST);
+        var later = new ClusterCommand.Maintain(
+                Maintenance.Restart.of(instance(1), false),
+                Optional.of(scene.now().plusSeconds(60)),
+                false);
+        assertThat(harms(scene, later)).containsExactly(Harm.Kind.STOPS_COMMITS);
+    }
+
+    @Test
+    void aPlanSaysWhatProtectionIsLeft() {
+        assertThat(plan(Scene.aQuorumCluster(), REMOVE_THIRD).protection())
+                .contains(
+                        "automatic failover from pg-test-1 to one of: pg-test-2",
+                        "a synchronous standby has every acknowledged commit");
+        assertThat(plan(Scene.aCluster(), new ClusterCommand.Switchover(Optional.of(instance(2))))
+                        .protection()
+                        .getFirst())
+                .startsWith("automatic failover from pg-test-2")
+                .contains("pg-test-1", "pg-test-3");
+        assertThat(plan(Scene.aCluster(), new ClusterCommand.Pause())
+                        .protection()
+                        .getFirst())
+                .contains("paused");
+        assertThat(plan(Scene.aQuorumCluster().hostVanishes(2), REMOVE_THIRD).protection())
+                .anyMatch(left -> left.startsWith("no automatic failover"))
+                .anyMatch(left -> left.startsWith("commits wait"));
+    }
+
+    @Test
+    void theLastStandbyBesideADrainedOneIsTakenAwayOnlyByForce() {
+        var scene = drained(Scene.aQuorumCluster(), 2);
+        var replace = new ClusterCommand.Host(
+                instance(3), new HostRequest.Replace(instance(4), new NodeAddress("10.9.9.9")), false);
+
+        for (var command : List.of(
+                REMOVE_THIRD,
+                new ClusterCommand.RemoveInstance(instance(3), true),
+                new ClusterCommand.Reinit(instance(3)),
+                replace)) {
+            assertThat(refusal(scene, command)).contains("pg-test-2 is drained", "--force");
+            assertThat(plan(scene, new ClusterCommand.WithOptions(command, false, true, Optional.empty()))
+                            .steps())
+                    .isNotEmpty();
+        }
+        assertThat(refusal(scene, host(3, Optional.empty(), false))).contains("would wait");
+        assertThat(harms(scene, host(3, Optional.empty(), true))).containsExactly(Harm.Kind.STOPS_COMMITS);
+        assertThat(harms(scene, new ClusterCommand.RemoveInstance(instance(2), false)))
+                .isEmpty();
+    }
+
+    @Test
+    void scalingDownAndAsyncModeAreNotRefused() {
+        var two = Scene.aQuorumCluster();
+        two.happened(new InstanceRemoved(instance(2), false, two.now()));
+
+        assertThat(harms(two, REMOVE_THIRD)).containsExactly(Harm.Kind.STOPS_COMMITS);
+        assertThat(harms(drained(Scene.aCluster(), 2), REMOVE_THIRD)).isEmpty();
+    }
+
+    @Test
+    void aPlanThatHasBecomeWorseIsRefusedAndABetterOneRuns() {
+        var reinit = new ClusterCommand.Reinit(instance(3));
+        var mild = plan(Scene.aQuorumCluster(), reinit);
+        var severe = plan(Scene.aQuorumCluster().hostVanishes(2), reinit);
+
+        assertThat(refusal(Scene.aQuorumCluster().hostVanishes(2), agreed(reinit, mild)))
+                .startsWith("plan-changed")
+                .contains("commits wait");
+        assertThat(plan(Scene.aQuorumCluster(), agreed(reinit, severe))).isEqualTo(mild);
+    }
+
+    @Test
+    void theSafeguardRefusesDeletedDataAndDroppedDatabasesButNoRole() {
+        var scene = Scene.aCluster();
+        var guarded = scene.state().settings().withSafeguard(Optional.of(true));
+        scene.happened(new ClusterReconfigured(guarded, scene.now()));
+
+        assertThat(refusal(scene, new ClusterCommand.RemoveCluster(true))).startsWith("data-guarded");
+        assertThat(refusal(scene, new ClusterCommand.RemoveInstance(instance(3), true)))
+                .startsWith("data-guarded");
+        assertThat(harms(scene, REMOVE_THIRD)).isEmpty();
+        var before = DecisionContext.preview(scene.state(), scene.seen(), scene.now());
+        for (var kind : CatalogObject.Kind.values()) {
+            var order = CatalogOrder.opened(
+                    scene.now(),
+                    CatalogOrder.Cause.APPLY,
+                    List.of(new CatalogObject(kind, "shop", Optional.empty(), Optional.of(9L))));
+            List<ClusterEvent> events = List.of(new CatalogChangeOrdered(order, scene.now()));
+            var instances = Scene.declaration().instances();
+
+            assertThat(Guards.refusal(
+                                    before,
+                                    new ClusterCommand.Apply(new ClusterSpec(Scene.CLUSTER, guarded, instances)),
+                                    events)
+                            .isPresent())
+                    .as(kind.name())
+                    .isEqualTo(kind == CatalogObject.Kind.DATABASE || kind == CatalogObject.Kind.SCHEMA);
+            assertThat(Guards.refusal(before, new ClusterCommand.Apply(Scene.declaration()), events))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void aHostTakesItsOwnRepositoryAlong() {
+        var scene = Scene.aCluster();
+        var settings = scene.state().settings();
+        scene.happened(new ClusterReconfigured(
+                settings.withPeriphery(settings.around().withBackups(Optional.of(BackupSpec.LOCAL))), scene.now()));
+        var replace = new ClusterCommand.Host(
+                instance(1), new HostRequest.Replace(instance(4), new NodeAddress("10.9.9.9")), false);
+
+        assertThat(plan(scene, replace).destroys())
+                .extracting(Destruction::kind)
+                .containsExactly(Destruction.Kind.BACKUP);
+        assertThat(harms(scene, new ClusterCommand.Backup(BackupType.FULL, Optional.of("found"))))
+                .containsExactly(Harm.Kind.TAKES_STANZA);
+    }
+}

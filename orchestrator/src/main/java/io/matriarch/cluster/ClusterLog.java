@@ -1,0 +1,51 @@
+package io.matriarch.cluster;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.story.EventNarrator;
+import io.matriarch.story.EventSentences;
+import java.util.List;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/** What a cluster's actor tells the operator who reads the log. */
+final class ClusterLog {
+
+    private final ClusterName name;
+    private final Supplier<Logger> log;
+    private final EventNarrator narrator = new EventNarrator();
+
+    ClusterLog(ClusterName name, Supplier<Logger> log) {
+        this.name = name;
+        this.log = log;
+    }
+
+    void recovered(ClusterState state) {
+        if (state.lifecycle() != Lifecycle.UNKNOWN) {
+            log.get()
+                    .info(
+                            "{} recovered: {} instances, leader {}, epoch {}{}",
+                            name,
+                            state.instances().size(),
+                            state.leader()
+                                    .map(leader -> leader.instance().value())
+                                    .orElse("none"),
+                            state.epoch(),
+                            state.change()
+                                    .map(change -> ", in progress: " + change)
+                                    .orElse(""));
+        }
+    }
+
+    /** What {@code matriarch events} would print. */
+    void persisted(List<? extends ClusterEvent> events) {
+        if (log.get().isInfoEnabled()) {
+            for (var event : events) {
+                log.get().info("{}: {}", name, narrator.sentence(event));
+                EventSentences.details(event).forEach(detail -> log.get().info("{}:   {}", name, detail));
+            }
+        }
+    }
+}

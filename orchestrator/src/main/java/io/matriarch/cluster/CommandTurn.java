@@ -1,0 +1,49 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.plan.PlannedDecision;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.CommandRefused;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.slf4j.Logger;
+
+/**
+ * What one command asks of a cluster's actor: events to persist, and then an answer.
+ *
+ * @param isAccepted false for a refusal and for a dry run
+ * @param answer by the sequence number of the cluster's last event
+ */
+record CommandTurn(boolean isAccepted, List<ClusterEvent> events, LongFunction<CommandAnswer> answer) {
+
+    /** For a reason that is not the cluster's, and so is not recorded. */
+    static CommandTurn refusing(Refusal refusal) {
+        return new CommandTurn(false, List.of(), _ -> new CommandAnswer.Refused(refusal));
+    }
+
+    static CommandTurn of(DecisionContext context, ClusterCommand command, Logger log) {
+        var state = context.state();
+        var planned = PlannedDecision.of(context, command);
+        planned.failure().ifPresent(bug -> log.error("{}: cannot plan the {}", state.name(), command.word(), bug));
+        if (command.dryRun()) {
+            return new CommandTurn(false, List.of(), planned::preview);
+        }
+        return switch (planned.decision()) {
+            case Decision.Accepted(var operation, var events) ->
+                new CommandTurn(
+                        true,
+                        events,
+                        last -> planned.addedTo(CommandAnswer.Accepted.endingAt(last, operation, events)));
+            case Decision.Refused(var refusal) -> {
+                log.info("{}: {} refused: {}", state.name(), command.word(), refusal.sentence());
+                var record = new CommandRefused(command.word(), refusal.code(), refusal.sentence(), context.now());
+                var isRecorded = state.lifecycle() == Lifecycle.MANAGED && refusal.isWorthRecording();
+                yield new CommandTurn(
+                        false, isRecorded ? List.of(record) : List.of(), _ -> new CommandAnswer.Refused(refusal));
+            }
+        };
+    }
+}

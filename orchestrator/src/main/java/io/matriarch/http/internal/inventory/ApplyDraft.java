@@ -1,0 +1,160 @@
+package io.matriarch.http.internal.inventory;
+
+import io.matriarch.cluster.internal.plan.Plan;
+import io.matriarch.explain.internal.discard.DestructionBody;
+import io.matriarch.explain.internal.plan.PlanBody;
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.ApplyBody;
+import io.matriarch.inventory.ApplyPlan;
+import io.matriarch.inventory.DeclaredCluster;
+import io.matriarch.inventory.Inventory;
+import io.matriarch.protocol.agent.DriftReport;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.discard.Destruction;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.repository.internal.RepositoryCheck;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+
+/**
+ * What is about to be done.
+ *
+ * @param decided what the deciders make of it
+ * @param planned what {@code plan} destroys
+ * @param passwords of clusters that are there, whose password is another now
+ * @param unheeded whose declared password is another than the cluster was built with
+ * @param drifts what somebody has changed by hand
+ * @param owners which cluster each node belongs to
+ * @param warnings that no etcd is declared, or a PostgreSQL is newer than tested
+ */
+record ApplyDraft(
+        Inventory inventory,
+        ApplyPlan plan,
+        SortedMap<ClusterName, Plan> decided,
+        SortedMap<ClusterName, List<Destruction>> planned,
+        SortedMap<ClusterName, List<String>> passwords,
+        SortedMap<ClusterName, List<String>> unheeded,
+        SortedMap<ClusterName, DriftReport> drifts,
+        SortedMap<NodeAddress, ClusterName> owners,
+        List<ApplyBody.Notice> warnings,
+        EtcdPlan etcd,
+        SortedMap<ClusterName, RepositoryCheck.Verdict> repositories) {
+
+    /** The kind of a step that only tells of something. */
+    private static final String DRIFT = "drift";
+
+    ApplyDraft with(SortedMap<ClusterName, RepositoryCheck.Verdict> verdicts) {
+        return new ApplyDraft(
+                inventory, plan, decided, planned, passwords, unheeded, drifts, owners, warnings, etcd, verdicts);
+    }
+
+    private List<ApplyBody.Notice> notices() {
+        var notices = new ArrayList<>(warnings);
+        notices.addAll(etcd.notices());
+        inventory.notices().forEach(notice -> notices.add(ApplyBody.Notice.of(notice)));
+        repositories.forEach((cluster, verdict) -> verdict.notices()
+                .forEach(what -> notices.add(
+                        new ApplyBody.Notice("adjusted", cluster + ".pgbackrest_repo", 0, cluster + ": " + what))));
+        return notices;
+    }
+
+    ApplyBody body(boolean dryRun, SortedMap<ClusterName, AnswerBody> answers, Optional<String> continueAfter) {
+        var steps = steps();
+        return new ApplyBody(
+                inventory.file(),
+                dryRun,
+                steps.stream().anyMatch(ApplyBody.Step::changes),
+                steps,
+                notices(),
+                inventory.clusters().values().stream()
+                        .map(declared -> cluster(declared, answers))
+                        .toList(),
+                continueAfter,
+                Optional.of(inventory.clusters().keySet().stream()
+                        .flatMap(name -> DestructionBody.of(name, destroys(name)).stream())
+                        .toList()),
+                PlanBody.all(plans().stream()));
+    }
+
+    /** Those of the clusters in which something changes. */
+    List<Plan> plans() {
+        var changes = steps().stream()
+                .filter(ApplyBody.Step::changes)
+                .collect(Collectors.groupingBy(
+                        ApplyBody.Step::cluster, Collectors.mapping(ApplyBody.Step::sentence, Collectors.toList())));
+        return decided.values().stream()
+                .map(made -> made.with(
+                        changes.getOrDefault(made.cluster().value(), List.of()), destroys(made.cluster()), List.of()))
+                .filter(made -> !made.steps().isEmpty() || !made.harms().isEmpty())
+                .toList();
+    }
+
+    /** Everything that this apply deletes, overwrites or gives up in that cluster. */
+    private List<Destruction> destroys(ClusterName cluster) {
+        var all = new ArrayList<>(planned.getOrDefault(cluster, List.of()));
+
+        var verdict = repositories.get(cluster);
+        if (verdict != null && verdict.replacesArchiveCommand()) {
+            all.add(new Destruction(Destruction.Kind.SETTING, "the present archive_command"));
+        }
+        if (verdict != null) {
+            all.addAll(verdict.destroys());
+        }
+        return all;
+    }
+
+    private List<ApplyBody.Step> steps() {
+        var steps =
+                new ArrayList<>(plan.steps().stream().map(ApplyBody.Step::of).toList());
+        repositories.forEach((cluster, verdict) -> {
+            if (verdict.replacesArchiveCommand()) {
+                add(
+                        steps,
+                        cluster,
+                        "change-settings",
+                        "replace the present archive_command; its archive gets no more WAL (pgbackrest_enabled: false keeps it)");
+            }
+        });
+        etcd.forEachStep((cluster, what) -> add(steps, cluster, "change-settings", what));
+        passwords.forEach((cluster, owners) -> {
+            if (!owners.isEmpty()) {
+                add(steps, cluster, "change-passwords", "change the password of " + String.join(", ", owners));
+            }
+        });
+        drifts.forEach((cluster, drift) ->
+                drift.differences().forEach(what -> add(steps, cluster, ApplyBody.REPAIR, "repair " + what)));
+        unheeded.forEach((cluster, roles) -> roles.forEach(role -> add(
+                steps,
+                cluster,
+                DRIFT,
+                "the declared password of %s is ignored: the cluster keeps the password it was created with"
+                        .formatted(role))));
+        drifts.forEach((cluster, drift) -> drift.problem()
+                .ifPresent(why ->
+                        add(steps, cluster, DRIFT, "cannot check roles and databases for manual changes: " + why)));
+        return steps;
+    }
+
+    private static void add(List<ApplyBody.Step> steps, ClusterName cluster, String kind, String what) {
+        steps.removeIf(
+                step -> step.cluster().equals(cluster.value()) && step.kind().equals("unchanged"));
+        steps.add(new ApplyBody.Step(cluster.value(), kind, !kind.equals(DRIFT), "%s: %s".formatted(cluster, what)));
+    }
+
+    private static ApplyBody.Cluster cluster(DeclaredCluster declared, SortedMap<ClusterName, AnswerBody> answers) {
+        var spec = declared.spec();
+        return new ApplyBody.Cluster(
+                spec.name().value(),
+                spec.instances().stream()
+                        .map(InstanceSpec::id)
+                        .map(InstanceId::value)
+                        .toList(),
+                Optional.ofNullable(answers.get(spec.name())),
+                Optional.of(ApplyBody.Durability.of(spec.settings())));
+    }
+}

@@ -1,0 +1,362 @@
+package io.matriarch.http.internal.inventory;
+
+import io.matriarch.cluster.ClusterDecider;
+import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.catalog.CatalogDecisions;
+import io.matriarch.cluster.internal.catalog.CatalogPlans;
+import io.matriarch.cluster.internal.drain.DrainWarnings;
+import io.matriarch.cluster.internal.plan.Plan;
+import io.matriarch.cluster.internal.plan.Planner;
+import io.matriarch.dcs.internal.EtcdChanges;
+import io.matriarch.explain.internal.access.AccessNotices;
+import io.matriarch.handover.HandoverFailure;
+import io.matriarch.handover.HandoverPlanner;
+import io.matriarch.http.HttpPorts;
+import io.matriarch.http.internal.backup.RepositoryProbes;
+import io.matriarch.http.internal.operation.Placements;
+import io.matriarch.http.internal.route.Bounded;
+import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.Rejection;
+import io.matriarch.http.wire.ApplyBody;
+import io.matriarch.inventory.ApplyPlan;
+import io.matriarch.inventory.DeclaredCluster;
+import io.matriarch.inventory.Inventory;
+import io.matriarch.inventory.InventoryError;
+import io.matriarch.inventory.PlanStep;
+import io.matriarch.inventory.internal.discard.ApplyDestructions;
+import io.matriarch.lease.EtcdChoice;
+import io.matriarch.protocol.agent.DriftReport;
+import io.matriarch.protocol.agent.ParameterReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.TestedVersions;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.discard.Destruction;
+import io.matriarch.repository.internal.RepositoryCheck;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Works out what an inventory would change: it asks the clusters, their primaries, etcd and the repositories. */
+final class ApplyPlanning {
+
+    /** Each waits for a primary, for up to 5 s. */
+    private static final int DRIFT_CHECKS_AT_ONCE = 128;
+
+    private final ClusterGateway gateway;
+    private final DeclaredSecrets secrets;
+    private final Journal journal;
+    private final EtcdChoice etcd;
+    private final Optional<EtcdChanges> etcdChanges;
+    private final HandoverPlanner planner;
+    private final InstantSource clock;
+    private final Optional<RepositoryProbes> repositories;
+
+    ApplyPlanning(HttpPorts ports, Journal journal, DeclaredSecrets secrets) {
+        this.gateway = ports.gateway();
+        this.secrets = secrets;
+        this.journal = journal;
+        this.etcd = ports.etcd();
+        this.etcdChanges = ports.etcdChanges();
+        this.planner = ports.handovers();
+        this.clock = ports.clock();
+        this.repositories = ports.repositories().map(hosts -> new RepositoryProbes(hosts, ports.clock()));
+    }
+
+    /**
+     * Fails with a {@link Rejection} if the inventory must not be applied.
+     *
+     * @param after the last cluster of the earlier parts of a large inventory; empty for the first part
+     */
+    CompletionStage<ApplyDraft> draft(
+            Inventory inventory,
+            List<ClusterView> views,
+            List<Placements.Conflict> conflicts,
+            String after,
+            boolean moveEtcd,
+            boolean dryRun) {
+        return drifts(inventory, views, after)
+                .thenCompose(drifts -> withDefaults(inventory, views, after)
+                        .thenCompose(whole -> journal.async(() -> draft(whole, views, drifts, conflicts, moveEtcd))))
+                .thenCompose(draft -> after.isEmpty()
+                        ? tryRepositories(draft, inventory, views, dryRun)
+                        : CompletableFuture.completedStage(draft));
+    }
+
+    /**
+     * What somebody has changed by hand on the leaders of clusters that are declared and there, and what would be dropped. A later part of an
+     * inventory asks only the clusters that it drops something in.
+     */
+    private CompletionStage<SortedMap<ClusterName, DriftReport>> drifts(
+            Inventory inventory, List<ClusterView> views, String after) {
+        var drops = new TreeMap<ClusterName, List<CatalogObject>>();
+        views.stream()
+                .map(ClusterView::state)
+                .filter(state ->
+                        state.lifecycle() == Lifecycle.MANAGED && state.leader().isPresent())
+                .forEach(state -> inventory
+                        .cluster(state.name())
+                        .map(declared -> CatalogDecisions.wantedDrops(
+                                state, declared.spec().settings()))
+                        .filter(wanted -> after.isEmpty() || !wanted.isEmpty())
+                        .ifPresent(wanted -> drops.put(state.name(), wanted)));
+        var names = List.copyOf(drops.keySet());
+        return Bounded.map(
+                        names, DRIFT_CHECKS_AT_ONCE, name -> gateway.drift(name, drops.getOrDefault(name, List.of())))
+                .thenApply(reports -> {
+                    var drifts = new TreeMap<ClusterName, DriftReport>();
+                    for (var i = 0; i < names.size(); i++) {
+                        drifts.put(names.get(i), reports.get(i));
+                    }
+                    return drifts;
+                });
+    }
+
+    /** With wrong credentials the primary would lose its lease. */
+    private void checkEtcd(String file, DeclaredCluster declared, ClusterState state) {
+        try {
+            secrets.changedEtcd(declared, state).ifPresent(access -> planner.checkEtcd(declared.spec(), access));
+        } catch (HandoverFailure failure) {
+            throw InventoryRequests.refused(List.of(new InventoryError(
+                    file,
+                    state.name() + ".pg_etcd_external",
+                    0,
+                    "",
+                    "with the declared credentials, " + failure.getMessage())));
+        }
+    }
+
+    private CompletionStage<Inventory> withDefaults(Inventory declared, List<ClusterView> views, String after) {
+        var current = states(views);
+        var conditions = new TreeMap<ClusterName, List<String>>();
+        views.forEach(view -> view.live()
+                .map(AccessNotices::reported)
+                .ifPresent(all -> conditions.put(view.state().name(), all)));
+        return repositories
+                .map(probes -> probes.expiringByDefault(declared, current, after))
+                .orElseGet(() -> CompletableFuture.completedStage(Set.of()))
+                .thenCompose(wouldExpire -> journal.async(
+                        () -> AccessNotices.decided(declared.withDefaults(current, wouldExpire), current, conditions)));
+    }
+
+    private static SortedMap<ClusterName, ClusterState> states(List<ClusterView> views) {
+        var states = new TreeMap<ClusterName, ClusterState>();
+        views.forEach(view -> states.put(view.state().name(), view.state()));
+        return states;
+    }
+
+    private ApplyPlan withAwaitedSessions(ApplyPlan plan, List<ClusterView> views) {
+        var steps = new ArrayList<PlanStep>();
+        for (var step : plan.steps()) {
+            steps.add(step);
+            if (step instanceof PlanStep.Restart restart) {
+                var view = views.stream()
+                        .filter(one -> one.state().name().equals(step.cluster()))
+                        .findFirst()
+                        .orElseThrow();
+                var context = DecisionContext.of(view, clock.instant());
+                restart.instances()
+                        .forEach(id -> DrainWarnings.beforeStopOf(context, id)
+                                .ifPresent(
+                                        warning -> steps.add(new PlanStep.Drift(id, "before its restart " + warning))));
+            }
+        }
+        return new ApplyPlan(steps);
+    }
+
+    private ApplyDraft draft(
+            Inventory inventory,
+            List<ClusterView> views,
+            SortedMap<ClusterName, DriftReport> drifts,
+            List<Placements.Conflict> conflicts,
+            boolean moveEtcd) {
+        var current = states(views);
+        var parameters = new TreeMap<InstanceId, ParameterReport>();
+        views.forEach(view -> parameters.putAll(view.parameters()));
+        return switch (ApplyPlan.of(inventory, current, parameters, clock.instant())) {
+            case ApplyPlan.Outcome.Contradicted contradicted -> throw InventoryRequests.refused(contradicted.errors());
+            case ApplyPlan.Outcome.Planned planned -> {
+                InventoryRequests.refuseAny(conflicts, inventory.file());
+                inventory
+                        .clusters()
+                        .forEach((name, cluster) -> checkEtcd(
+                                inventory.file(), cluster, current.getOrDefault(name, ClusterState.unknown(name))));
+                var findings = etcdChanges.map(changes -> changes.check(inventory, current.values(), moveEtcd));
+                var etcdPlan = new EtcdPlan(etcdChanges, findings.orElse(List.of())).orRefuse(inventory.file());
+                var unheeded = new TreeMap<ClusterName, List<String>>();
+                var changed = new TreeMap<ClusterName, List<String>>();
+                var destroyed = destructions(planned.plan(), inventory, current, drifts);
+                current.forEach((name, state) -> inventory.cluster(name).ifPresent(cluster -> {
+                    unheeded.put(name, secrets.unheeded(cluster, state));
+                    changed.put(name, secrets.changed(cluster, state));
+                    secrets.replaced(cluster, state)
+                            .forEach(owner -> destroyed.merge(
+                                    name,
+                                    List.of(new Destruction(
+                                            Destruction.Kind.PASSWORD, "the present password of " + owner)),
+                                    (first, second) -> Stream.concat(first.stream(), second.stream())
+                                            .toList()));
+                }));
+                yield new ApplyDraft(
+                        inventory,
+                        withAwaitedSessions(AccessNotices.withSteps(planned.plan(), inventory, current), views),
+                        decided(inventory, views, drifts),
+                        destroyed,
+                        changed,
+                        unheeded,
+                        drifts,
+                        owners(inventory, current.values()),
+                        Stream.concat(withoutEtcd(inventory).stream(), untestedVersions(inventory, parameters))
+                                .toList(),
+                        etcdPlan,
+                        new TreeMap<>());
+            }
+        };
+    }
+
+    private static SortedMap<ClusterName, List<Destruction>> destructions(
+            ApplyPlan plan,
+            Inventory inventory,
+            SortedMap<ClusterName, ClusterState> current,
+            SortedMap<ClusterName, DriftReport> drifts) {
+        var all = new TreeMap<>(ApplyDestructions.of(plan, inventory, current));
+        drifts.forEach((name, drift) -> all.merge(
+                name,
+                CatalogPlans.ofApply(
+                        current.getOrDefault(name, ClusterState.unknown(name)),
+                        inventory.cluster(name).orElseThrow().spec().settings(),
+                        drift),
+                (others, catalog) ->
+                        Stream.concat(catalog.stream(), others.stream()).toList()));
+        return all;
+    }
+
+    /** Only those that the file declares: a cluster is built with the default repository also where pgBackRest is missing. */
+    private CompletionStage<ApplyDraft> tryRepositories(
+            ApplyDraft draft, Inventory declared, List<ClusterView> views, boolean dryRun) {
+        if (repositories.isEmpty()) {
+            return CompletableFuture.completedStage(draft);
+        }
+        var managed = new TreeMap<ClusterName, ClusterState>();
+        views.stream()
+                .map(ClusterView::state)
+                .filter(state -> state.lifecycle() == Lifecycle.MANAGED)
+                .forEach(state -> managed.put(state.name(), state));
+        var checks = new ArrayList<RepositoryCheck>();
+        declared.clusters().forEach((name, cluster) -> {
+            var owners = draft.passwords().getOrDefault(name, List.of());
+            var newSecrets = Stream.of(1, 2)
+                    .filter(number -> owners.contains(DeclaredSecrets.REPOSITORIES.get(number - 1)))
+                    .toList();
+            RepositoryProbes.backups(cluster)
+                    .flatMap(_ -> draft.inventory().cluster(name))
+                    .flatMap(RepositoryProbes::backups)
+                    .ifPresent(backups -> checks.add(new RepositoryCheck(
+                            cluster.spec(),
+                            backups,
+                            cluster.backupSecrets(),
+                            Optional.ofNullable(managed.get(name)),
+                            newSecrets)));
+        });
+        return repositories.get().run(declared.file(), checks, !dryRun).thenApply(verdicts -> {
+            var errors = verdicts.values().stream()
+                    .flatMap(verdict -> verdict.errors().stream())
+                    .toList();
+            if (!errors.isEmpty()) {
+                throw InventoryRequests.refused(errors);
+            }
+            return draft.with(verdicts);
+        });
+    }
+
+    /** Nobody can lead without one, so a forgotten group shall not first show as a cluster that is never built. */
+    private Optional<ApplyBody.Notice> withoutEtcd(Inventory inventory) {
+        return inventory.clusters().values().stream()
+                .map(declared -> declared.spec().settings())
+                .filter(settings -> etcd.isAssumed(settings.etcdEndpoints()))
+                .findFirst()
+                .map(
+                        _ -> new ApplyBody.Notice(
+                                "adjusted",
+                                "all.children",
+                                0,
+                                "the inventory has no group etcd and matriarch.etcd.endpoints is not set; assuming etcd runs on each database host, port 2379"));
+    }
+
+    /** Which cluster each node belongs to. */
+    private static SortedMap<NodeAddress, ClusterName> owners(Inventory inventory, Collection<ClusterState> current) {
+        var owners = new TreeMap<NodeAddress, ClusterName>();
+        current.forEach(state ->
+                state.instances().values().forEach(it -> owners.put(it.spec().address(), state.name())));
+        inventory
+                .clusters()
+                .forEach((name, declared) ->
+                        declared.spec().instances().forEach(instance -> owners.put(instance.address(), name)));
+        return owners;
+    }
+
+    private static Stream<ApplyBody.Notice> untestedVersions(
+            Inventory inventory, Map<InstanceId, ParameterReport> reported) {
+        var installed = new TreeMap<ClusterName, Integer>();
+        reported.forEach((id, report) -> report.installed()
+                .ifPresent(version -> installed.merge(id.cluster(), version.number() / 10_000, Math::max)));
+        return inventory.clusters().entrySet().stream()
+                .flatMap(cluster -> cluster
+                        .getValue()
+                        .spec()
+                        .settings()
+                        .majorVersion()
+                        .or(() -> Optional.ofNullable(installed.get(cluster.getKey())))
+                        .flatMap(TestedVersions::warningOfPostgres)
+                        .map(what -> new ApplyBody.Notice(
+                                "adjusted", cluster.getKey() + ".pg_version", 0, cluster.getKey() + ": " + what))
+                        .stream());
+    }
+
+    /** What each cluster's decider makes of its declaration. A guard's refusal stops the whole inventory, also in a dry run. */
+    private SortedMap<ClusterName, Plan> decided(
+            Inventory inventory, List<ClusterView> views, SortedMap<ClusterName, DriftReport> drifts) {
+        var now = clock.instant();
+        var byName = new TreeMap<ClusterName, ClusterView>();
+        views.forEach(view -> byName.put(view.state().name(), view));
+        var plans = new TreeMap<ClusterName, Plan>();
+        inventory.clusters().forEach((name, declared) -> {
+            var context = DecisionContext.of(
+                    byName.getOrDefault(name, new ClusterView(ClusterState.unknown(name), 0, List.of())), now);
+            var command = new ClusterCommand.Apply(Optional.ofNullable(drifts.get(name))
+                    .map(drift -> declared.spec().with(drift.findings()))
+                    .orElse(declared.spec()));
+            plans.put(
+                    name,
+                    switch (ClusterDecider.decide(
+                            context.state(), command, context.seen(), context.now(), context.ids())) {
+                        case Decision.Accepted accepted -> Planner.of(context, command, accepted.events());
+                        case Decision.Refused(Refusal.Guarded guarded) -> throw Rejection.of(guarded);
+                        case Decision.Refused(var refusal) ->
+                            Planner.of(context, command, List.of())
+                                    .with(
+                                            List.of(),
+                                            List.of(),
+                                            List.of("it would be refused now: " + refusal.sentence()));
+                    });
+        });
+        return plans;
+    }
+}
