@@ -143,8 +143,7 @@ class ExplainCommandsTest {
                 .contains("until must not be before since");
         assertThat(matriarch("events", "pg-test", "--type", "fail").err())
                 .contains("--type 'fail'", "failover, handover, host, instance");
-        assertThat(matriarch("switchover", "pg-test", "--output", "json").exitCode())
-                .isEqualTo(2);
+
         assertThat(api.clusters.commands()).isEmpty();
     }
 

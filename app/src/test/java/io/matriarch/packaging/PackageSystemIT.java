@@ -136,7 +136,7 @@ final class PackageSystemIT {
     void everyCommandHasAManPageAndIsCompleted() {
         var help = hosts.run(DEB, "matriarch --help").orThrow();
         var commands = COMMAND_IN_HELP
-                .matcher(help.substring(help.indexOf("Commands:")))
+                .matcher(help.substring(help.indexOf("Try it:")))
                 .results()
                 .map(match -> match.group(1))
                 .toList();

@@ -4,6 +4,7 @@ import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.SlotReport;
@@ -127,8 +128,18 @@ public final class RecordedObservations {
 
     /** The same with the agents' reports on their clients, which are not recorded. */
     public static Observations restore(Observed observed, SortedMap<InstanceId, ClientsReport> clients) {
+        return restore(observed, clients, new TreeMap<>());
+    }
+
+    /** The same with their reports on backups, which are not recorded either. */
+    public static Observations restore(
+            Observed observed,
+            SortedMap<InstanceId, ClientsReport> clients,
+            SortedMap<InstanceId, ArchiveReport> archives) {
         var nodes = new TreeMap<InstanceId, NodeView>();
-        observed.nodes().forEach(node -> nodes.put(node.instance(), restore(node, clients)));
+        observed.nodes()
+                .forEach(node -> nodes.put(
+                        node.instance(), restore(node, clients, Optional.ofNullable(archives.get(node.instance())))));
         return new Observations(
                 observed.since(), nodes, restore(observed.key()), observed.key().since(), observed.recordedEpoch());
     }
@@ -151,13 +162,14 @@ public final class RecordedObservations {
                         key.epoch(), key.revision(), standbys, key.affirmedAt(), key.lagRecordedBy(), key.lastHolder());
     }
 
-    private static NodeView restore(Observed.Node node, SortedMap<InstanceId, ClientsReport> clients) {
+    private static NodeView restore(
+            Observed.Node node, SortedMap<InstanceId, ClientsReport> clients, Optional<ArchiveReport> archive) {
         return new NodeView(
                 node.attached()
                         ? new Contact.Attached(node.since())
                         : new Contact.Detached(node.since(), node.hostAnswers(), "unreachable"),
                 node.report()
-                        .map(report -> restore(node.instance(), report, node.storage()))
+                        .map(report -> restore(node.instance(), report, node.storage(), archive))
                         .map(report -> Optional.ofNullable(clients.get(node.instance()))
                                 .map(report::withClients)
                                 .orElse(report)),
@@ -173,7 +185,11 @@ public final class RecordedObservations {
                 new Changes(node.walProgressAt(), Optional.empty(), node.fencedSinceReport(), node.highest()));
     }
 
-    private static AgentReport restore(InstanceId instance, Observed.Report report, Optional<StorageReport> storage) {
+    private static AgentReport restore(
+            InstanceId instance,
+            Observed.Report report,
+            Optional<StorageReport> storage,
+            Optional<ArchiveReport> archive) {
         var disk = report.freeBytes().map(free -> new Supplies.Disk(free, free));
         var server = new PostgresReport(
                 report.state(),
@@ -205,7 +221,7 @@ public final class RecordedObservations {
                 report.failsafeFor()
                         .map(leader ->
                                 new Appeal(leader, report.accepted(), 0, 0, Duration.ZERO, Duration.ZERO, false)),
-                Optional.empty(),
+                archive,
                 report.probe(),
                 Optional.empty(),
                 Optional.empty(),

@@ -9,6 +9,7 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.OperationStatus;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.handover.HandoverRecovery;
+import io.matriarch.cluster.internal.plan.PlannedDecision;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
@@ -125,7 +126,9 @@ public final class ModelCluster {
     }
 
     public Decision send(ClusterCommand command) {
-        var decision = ClusterDecider.decide(state, command, seen, now, this::nextId);
+        var planned = PlannedDecision.of(new DecisionContext(state, seen, now, this::nextId), command);
+        assertThat(planned.failure()).as("the plan of %s", command.word()).isEmpty();
+        var decision = planned.decision();
         if (decision instanceof Decision.Accepted accepted) {
             record(accepted.events());
         }

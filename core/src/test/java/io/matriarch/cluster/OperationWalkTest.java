@@ -90,6 +90,7 @@ final class OperationWalkTest {
                         new HostRequest.Advance(new OperationId("drain"), HostWork.Phase.QUEUED),
                         false),
                 new ClusterCommand.WithoutTermination(new ClusterCommand.Restart(instance(1))),
+                new ClusterCommand.WithOptions(new ClusterCommand.Reinit(instance(3)), false, true, Optional.empty()),
                 new ClusterCommand.Site(new SiteRequest.Demote(false, false), false),
                 new ClusterCommand.StartJob(new SideJob.Drill(false, 1, List.of()), Optional.of(instance(2)), false),
                 UPGRADE,

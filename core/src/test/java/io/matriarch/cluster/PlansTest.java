@@ -8,6 +8,7 @@ import io.matriarch.cluster.internal.plan.Guards;
 import io.matriarch.cluster.internal.plan.Harm;
 import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.cluster.internal.plan.PlannedDecision;
+import io.matriarch.cluster.internal.plan.Planner;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.CatalogChangeOrdered;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -31,7 +32,9 @@ import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.testing.Scene;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** The plans of commands, and the guards and agreements that rest on them. */
@@ -224,5 +227,41 @@ final class PlansTest {
                 .containsExactly(Destruction.Kind.BACKUP);
         assertThat(harms(scene, new ClusterCommand.Backup(BackupType.FULL, Optional.of("found"))))
                 .containsExactly(Harm.Kind.TAKES_STANZA);
+    }
+
+    @Test
+    void aStandbyWithoutItsAgentMayStillBeTheLastOne() {
+        assertThat(refusal(drained(Scene.aQuorumCluster(), 2).agentVanishes(3), REMOVE_THIRD))
+                .contains("--force");
+    }
+
+    @Test
+    void anApplyThatRestartsThePrimaryInPlaceStopsCommits() {
+        var all = List.of(instance(2), instance(3), instance(1));
+        for (var connections : List.of("50", "500")) {
+            var scene = Scene.aCluster();
+            var present = scene.state().settings().withParameters(new TreeMap<>(Map.of("max_connections", "200")));
+            scene.happened(new ClusterReconfigured(present, scene.now()));
+            var apply = new ClusterCommand.Apply(new ClusterSpec(
+                    Scene.CLUSTER,
+                    present.withParameters(new TreeMap<>(Map.of("max_connections", connections))),
+                    Scene.declaration().instances()));
+
+            assertThat(Planner.of(
+                                    DecisionContext.preview(scene.state(), scene.seen(), scene.now()),
+                                    apply,
+                                    List.of(),
+                                    all)
+                            .harms())
+                    .hasSize(connections.equals("50") ? 1 : 0);
+            scene.hostVanishes(2).hostVanishes(3);
+            assertThat(Planner.of(
+                                    DecisionContext.preview(scene.state(), scene.seen(), scene.now()),
+                                    apply,
+                                    List.of(),
+                                    all)
+                            .harms())
+                    .hasSize(1);
+        }
     }
 }

@@ -23,6 +23,7 @@ import io.matriarch.cluster.internal.backup.BackupCalendar;
 import io.matriarch.cluster.internal.clock.ClockWatch;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.idle.Idleness;
+import io.matriarch.cluster.internal.journal.ClusterLog;
 import io.matriarch.cluster.internal.journal.JournalCheck;
 import io.matriarch.cluster.internal.site.SiteCourier;
 import io.matriarch.failover.Assessment.Need;

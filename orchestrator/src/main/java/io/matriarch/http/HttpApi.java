@@ -165,7 +165,7 @@ public final class HttpApi implements AutoCloseable {
                     # Room for the longest reason, percent-encoded.
                     max-uri-length = 8k
                     # Room for the agreed harms of a command for a whole fleet.
-                    max-header-value-length = 64k
+                    max-header-value-length = 30k
                     # Each route has its own limit.
                     max-content-length = infinite
                     error-handler = "io.matriarch.http.ProblemParsingErrorHandler"

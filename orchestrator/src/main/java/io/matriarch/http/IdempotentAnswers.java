@@ -42,8 +42,8 @@ final class IdempotentAnswers {
 
     private static final Logger LOG = LoggerFactory.getLogger(IdempotentAnswers.class);
     private static final Duration POLL = Duration.ofMillis(200);
-    /** 30 s, longer than a command waits for its cluster. */
-    private static final int POLLS = 150;
+    /** 115 s, for which the first request may still begin its command. */
+    private static final int POLLS = 575;
 
     private static final Duration BETWEEN_WRITES = Duration.ofSeconds(1);
     private static final int WRITES = 60;

@@ -35,6 +35,17 @@ public record DecisionContext(ClusterState state, Observations seen, Instant now
                 .orElseGet(() -> preview(view.state(), Observations.none(now), now));
     }
 
+    /** The same with the backups that the agents have reported, for a plan. */
+    public static DecisionContext withBackups(ClusterView view, Instant now) {
+        return view.live()
+                .map(live -> preview(
+                        view.state(),
+                        RecordedObservations.restore(
+                                live.observed(), live.clients().orElseGet(TreeMap::new), view.archives()),
+                        live.at()))
+                .orElseGet(() -> of(view, now));
+    }
+
     public Timings timings() {
         return Timings.of(state.settings());
     }

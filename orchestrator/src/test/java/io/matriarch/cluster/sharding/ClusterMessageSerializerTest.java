@@ -9,6 +9,8 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.matriarch.cluster.ClusterActor;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.plan.PlannedDecision;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -79,6 +81,8 @@ class ClusterMessageSerializerTest {
                         new UpgradeRequest.Start(18, Optional.of(instance(2)), false, true, false)),
                 new ClusterCommand.WithoutTermination(new ClusterCommand.Switchover(Optional.empty())),
                 new ClusterCommand.Rotate(),
+                new ClusterCommand.WithOptions(
+                        new ClusterCommand.RemoveCluster(false), true, true, Optional.of(List.of("stops-cluster"))),
                 new ClusterCommand.Host(
                         InstanceId.parse("pg-test-2"),
                         new HostRequest.Queue(
@@ -112,6 +116,7 @@ class ClusterMessageSerializerTest {
                 new Refusal.NothingToDo("paused already"),
                 new Refusal.Unfenced(instance(1), "its host answers"),
                 new Refusal.Contradiction(List.of("another address")),
+                new Refusal.PlanChanged(List.of("stops commits")),
                 new Refusal.Guarded(CLUSTER));
     }
 
@@ -121,7 +126,9 @@ class ClusterMessageSerializerTest {
         var probe = kit.<CommandAnswer>createTestProbe();
         kit.serializationTestKit().verifySerialization(new ClusterActor.Execute(command, probe.getRef()), true);
         var by = Optional.of(new Attribution("alice", Optional.of("10.0.0.7"), Optional.empty()));
-        kit.serializationTestKit().verifySerialization(new ClusterActor.Execute(command, by, probe.getRef()), true);
+        kit.serializationTestKit()
+                .verifySerialization(
+                        new ClusterActor.Execute(command, by, probe.getRef(), Optional.of(Instant.EPOCH)), true);
     }
 
     @ParameterizedTest
@@ -134,6 +141,18 @@ class ClusterMessageSerializerTest {
     void everyCommandAndRefusalIsTried() {
         assertThat(commands().map(Object::getClass)).hasSize(ClusterCommand.class.getPermittedSubclasses().length);
         assertThat(refusals().map(Object::getClass)).hasSize(Refusal.class.getPermittedSubclasses().length);
+    }
+
+    @Test
+    void carriesAPlan() {
+        var scene = aCluster();
+        var answer = PlannedDecision.of(
+                        DecisionContext.preview(scene.state(), scene.seen(), scene.now()),
+                        new ClusterCommand.RemoveCluster(true))
+                .preview(7);
+
+        assertThat(((CommandAnswer.Accepted) answer).plan()).isPresent();
+        kit.serializationTestKit().verifySerialization(answer, true);
     }
 
     @Test

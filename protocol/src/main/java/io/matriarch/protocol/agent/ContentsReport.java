@@ -2,6 +2,7 @@ package io.matriarch.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.internal.catalog.CatalogReport;
+import io.matriarch.protocol.internal.condition.OlderSentences;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
@@ -40,16 +41,28 @@ public record ContentsReport(
      * @param sentence what it is, and why
      * @param wantsSoftware whether the host lacks the software: it comes by itself once that is installed
      */
-    public record Shortfall(String sentence, boolean wantsSoftware) {
+    public record Shortfall(
+            String sentence,
+            boolean wantsSoftware,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> object) {
+        /** One that is about no single object. */
+        public Shortfall(String sentence, boolean wantsSoftware) {
+            this(sentence, wantsSoftware, Optional.empty());
+        }
+
+        /** One that is about {@code object}, such as {@code role app}. */
+        public static Shortfall of(String object, String why, boolean wantsSoftware) {
+            return new Shortfall(object + ": " + why, wantsSoftware, Optional.of(object));
+        }
 
         /** One that has nothing to do with what is installed. */
         public Shortfall(String sentence) {
             this(sentence, false);
         }
 
-        /** Whether it is about {@code object}, such as {@code role app}. */
-        public boolean isOf(String object) {
-            return sentence.startsWith(object + ": ");
+        /** Whether it is about that object. */
+        public boolean isOf(String other) {
+            return object.map(other::equals).orElseGet(() -> OlderSentences.isAbout(sentence, other));
         }
     }
 

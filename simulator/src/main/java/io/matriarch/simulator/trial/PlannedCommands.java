@@ -89,7 +89,9 @@ record PlannedCommands(World world) {
                         .orElse(new OperationId("op-0")));
             case UNSUPPORTED -> new ClusterCommand.Unsupported("edit-config", "change the inventory instead");
             case UPGRADE -> upgrade(false, false);
-            case UPGRADE_DRY_RUN -> new ClusterCommand.WithoutTermination(upgrade(false, true));
+            case UPGRADE_DRY_RUN ->
+                new ClusterCommand.WithOptions(
+                        new ClusterCommand.WithoutTermination(upgrade(false, true)), false, false, Optional.empty());
             case UPGRADE_NO_FALLBACK -> upgrade(true, false);
             case CONFIRM -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm());
             case ROLLBACK -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());

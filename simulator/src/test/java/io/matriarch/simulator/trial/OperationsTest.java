@@ -64,6 +64,9 @@ class OperationsTest {
                     trial.run(SETTINGS, plan, seed, History.Precision.MOMENTS, (_, happening) -> {
                         if (happening instanceof Happening.CommandGiven(var command)) {
                             given.add(command.getClass());
+                            if (command instanceof ClusterCommand.WithOptions options) {
+                                given.add(options.command().getClass());
+                            }
                         } else if (happening instanceof Happening.FaultBegan began
                                 && began.fault().fault() instanceof Fault.Command(var name)) {
                             planned.add(name);

@@ -144,7 +144,7 @@ public final class RestoreCommand extends OperationCommand {
         var plan = server.post(Paths.restore(cluster) + "/plan", request(), RestorePlanBody.class);
         plan.warnings().forEach(warning -> shell().warn("matriarch: warning: " + warning));
         format().show(shell(), plan, () -> lines(plan).forEach(shell()::say));
-        show(plan);
+        show(plan, plan.destroys());
         return true;
     }
 

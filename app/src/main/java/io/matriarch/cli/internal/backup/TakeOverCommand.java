@@ -9,6 +9,7 @@ import io.matriarch.http.wire.NoBody;
 import io.matriarch.http.wire.internal.StanzaTakeoverPlanBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -52,7 +53,8 @@ public final class TakeOverCommand extends OperationCommand {
                         () -> shell().say(
                                         "dry run: %s would take its repositories over; any other cluster would stop archiving there"
                                                 .formatted(cluster)));
-        show(plan);
+        plan.repositories().stream().filter(_ -> plan.plans().isEmpty()).forEach(forText()::say);
+        show(plan, Optional.of(plan.destroys()));
         return true;
     }
 

@@ -1,15 +1,23 @@
 package io.matriarch.cli.internal.client;
 
 import io.matriarch.cli.internal.shell.CliFailure;
+import io.matriarch.cli.internal.shell.DestroysText;
 import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.PlanText;
 import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.explain.internal.plan.PlanBody;
 import io.matriarch.explain.internal.plan.Planned;
 import io.matriarch.http.wire.AnswerBody;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -21,6 +29,9 @@ import picocli.CommandLine.Option;
  * asks, and is then bound to that plan. A script is never asked, and gets the plan's warnings on stderr.
  */
 public abstract class PlannedCommand extends ChangeCommand {
+
+    /** A script that is taken for a person must not wait for ever. */
+    private static final Duration FOR_ANSWER = Duration.ofMinutes(10);
 
     @Option(
             names = "--dry-run",
@@ -74,16 +85,26 @@ public abstract class PlannedCommand extends ChangeCommand {
         return new Query(path).with("dryRun", true).toString();
     }
 
-    /** Prints the plans of a dry run, unless the output is JSON. */
-    public final void show(Planned answer) {
+    /** Prints the plans of a dry run, unless the output is JSON. Of an older server it prints {@code destroys}. */
+    public final void show(Planned answer, Optional<List<DestructionBody>> destroys) {
         if (!format.isJson()) {
-            PlanText.whole(answer.plans().orElse(List.of())).forEach(shell()::say);
+            answer.plans()
+                    .map(PlanText::whole)
+                    .orElseGet(() -> DestroysText.lines(destroys))
+                    .forEach(shell()::say);
         }
     }
 
     private <T extends Planned> T send(ServerClient server, String path, Function<String, T> request) {
         if (dryRun) {
-            return request.apply(dryRunOf(path));
+            try {
+                return request.apply(dryRunOf(path));
+            } catch (CliFailure failure) {
+                throw failure.is("invalid-parameter")
+                        ? CliFailure.failed(
+                                "the server is of an earlier release, and makes no plan; use the command line of that release")
+                        : failure;
+            }
         }
         review(server, () -> request.apply(dryRunOf(path)));
         var answer = request.apply(path);
@@ -139,10 +160,26 @@ public abstract class PlannedCommand extends ChangeCommand {
                 .print(whole.map("To go on, type the cluster's name, %s: "::formatted)
                         .orElse("Go on? [y/N] "));
         shell().out().flush();
-        var answer = keyboard.get().strip();
+        var answer = within(FOR_ANSWER, keyboard).strip();
         var isName = plans.stream().anyMatch(plan -> plan.cluster().equals(answer));
         if (!whole.map(answer::equals).orElse(isName || answer.matches("(?i)y|yes"))) {
             throw CliFailure.failed("not confirmed; nothing was changed");
+        }
+    }
+
+    private static String within(Duration limit, Supplier<String> keyboard) {
+        var line = new FutureTask<>(keyboard::get);
+        Thread.ofPlatform().daemon().start(line);
+        try {
+            return line.get(limit.toSeconds(), TimeUnit.SECONDS);
+        } catch (TimeoutException silence) {
+            throw CliFailure.failed("no answer within %d minutes; nothing was changed. Pass --yes to skip the question"
+                    .formatted(limit.toMinutes()));
+        } catch (ExecutionException bug) {
+            throw new IllegalStateException(bug);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw CliFailure.failed("interrupted");
         }
     }
 }

@@ -11,6 +11,7 @@ import io.matriarch.http.wire.internal.HostsBody;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Starts work on hosts, and prints each host's phases until it has ended. */
@@ -41,7 +42,7 @@ abstract class HostChangeCommand extends PlannedCommand {
             format().show(shell(), begun, () -> {
                 HostCommand.print(shell(), begun);
                 if (isDryRun()) {
-                    show(begun);
+                    show(begun, Optional.empty());
                 }
                 shell().say(begun.operation()
                         .map("started the operation %s"::formatted)

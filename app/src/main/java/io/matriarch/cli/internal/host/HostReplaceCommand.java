@@ -70,7 +70,7 @@ final class HostReplaceCommand extends HostChangeCommand {
     HostsBody begin(ServerClient server) {
         var path = HostCommand.HOSTS + "/replace" + (force ? "?force=true" : "");
         var request = new HostRequests.Replace(oldHost, newHost, Optional.empty());
-        var plan = server.post(dryRunOf(path), request, HostsBody.class);
+        var plan = server.post(path, new HostRequests.Replace(oldHost, newHost, Optional.of(true)), HostsBody.class);
         review(server, () -> plan);
         var old = plan.hosts().getFirst();
         var successor = InstanceId.parse(old.successor().orElseThrow());

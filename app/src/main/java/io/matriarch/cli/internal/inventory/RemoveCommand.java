@@ -69,7 +69,7 @@ public final class RemoveCommand extends OperationCommand {
                 server,
                 new Query(path)
                         .with("deleteData", deleteData ? true : null)
-                        .with("force", force && instance != null ? true : null)
+                        .with("force", (force && instance != null) ? true : null)
                         .toString());
     }
 }

@@ -11,10 +11,12 @@ import io.matriarch.cli.internal.shell.ExitCode;
 import io.matriarch.cli.internal.shell.OutputOption;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.cli.internal.shell.Table;
+import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.ScheduleBody;
 import io.matriarch.http.wire.WireJson;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -139,7 +141,7 @@ public final class ScheduleCommand extends CommandGroup {
             }
             var json = WireJson.lenient().createArrayNode();
             for (var one : chosen) {
-                var answer = delete(server, path(cluster) + "/" + one.id());
+                var answer = cancel(server, one);
                 forText()
                         .say("%s the %s, due at %s"
                                 .formatted(
@@ -149,10 +151,10 @@ public final class ScheduleCommand extends CommandGroup {
                 var entry = WireJson.lenient().<ObjectNode>valueToTree(one);
                 json.add(entry);
                 if (isDryRun()) {
-                    entry.set(
-                            "plans",
-                            WireJson.lenient().valueToTree(answer.plans().orElse(List.of())));
-                    show(answer);
+                    answer.plans()
+                            .ifPresent(plans ->
+                                    entry.set("plans", WireJson.lenient().valueToTree(plans)));
+                    show(answer, Optional.of(List.of()));
                 }
             }
             if (chosen.isEmpty()) {
@@ -160,6 +162,18 @@ public final class ScheduleCommand extends CommandGroup {
             }
             format().show(shell(), json, () -> {});
             return ExitCode.DONE;
+        }
+
+        /** A viewer may see what would be cancelled, but gets no plan. */
+        private AnswerBody cancel(ServerClient server, ScheduleBody schedule) {
+            try {
+                return delete(server, path(cluster) + "/" + schedule.id());
+            } catch (CliFailure refusal) {
+                if (isDryRun() && refusal.is("forbidden")) {
+                    return new AnswerBody(Optional.empty(), 0, List.of());
+                }
+                throw refusal;
+            }
         }
     }
 }

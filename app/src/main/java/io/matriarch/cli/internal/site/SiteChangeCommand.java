@@ -67,7 +67,8 @@ abstract class SiteChangeCommand extends PlannedCommand {
 
     abstract ClusterName cluster();
 
-    abstract Object request();
+    /** @param preview in the body, which a server of an earlier release understands too */
+    abstract Object request(boolean preview);
 
     String path() {
         return Paths.site(cluster()) + "/" + action;
@@ -169,7 +170,7 @@ abstract class SiteChangeCommand extends PlannedCommand {
     /** A dry run goes first, because its refusal is no event in the journal. */
     private AnswerBody send(ServerClient server) {
         var path = path();
-        var preview = server.post(dryRunOf(path), request(), AnswerBody.class);
+        var preview = server.post(path, request(true), AnswerBody.class);
         plans = preview.plans();
         plan = prepare(server, preview);
         destroys = preview.destroys();
@@ -184,7 +185,7 @@ abstract class SiteChangeCommand extends PlannedCommand {
             PlanText.lines(plans.orElse(List.of()), true).forEach(progress()::say);
             return preview;
         }
-        return post(server, path, request(), AnswerBody.class);
+        return post(server, path, request(false), AnswerBody.class);
     }
 
     private Result await(ServerClient server, AnswerBody answer) {

@@ -7,8 +7,8 @@ import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.CommandGroup;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.DryRunRequest;
 import io.matriarch.http.wire.EventBody;
-import io.matriarch.http.wire.NoBody;
 import io.matriarch.http.wire.internal.SiteBody;
 import io.matriarch.http.wire.internal.SiteRequests;
 import io.matriarch.protocol.command.Refusal;
@@ -113,8 +113,8 @@ public final class SiteCommand extends CommandGroup {
         }
 
         @Override
-        Object request() {
-            return new SiteRequests.Planned(Optional.of(dropSlots), Optional.empty());
+        Object request(boolean preview) {
+            return new SiteRequests.Planned(Optional.of(dropSlots), Optional.of(preview));
         }
 
         @Override
@@ -178,8 +178,8 @@ public final class SiteCommand extends CommandGroup {
         }
 
         @Override
-        Object request() {
-            return new SiteRequests.Planned(Optional.of(dropSlots), Optional.empty());
+        Object request(boolean preview) {
+            return new SiteRequests.Planned(Optional.of(dropSlots), Optional.of(preview));
         }
 
         @Override
@@ -246,11 +246,11 @@ public final class SiteCommand extends CommandGroup {
         }
 
         @Override
-        Object request() {
+        Object request(boolean preview) {
             if (force && token != null) {
                 throw CliFailure.usage("give either --token or --force");
             }
-            return new SiteRequests.Promote(Optional.ofNullable(token), Optional.of(force), Optional.empty());
+            return new SiteRequests.Promote(Optional.ofNullable(token), Optional.of(force), Optional.of(preview));
         }
 
         @Override
@@ -303,8 +303,8 @@ public final class SiteCommand extends CommandGroup {
         }
 
         @Override
-        Object request() {
-            return new SiteRequests.Refuse(token, Optional.empty());
+        Object request(boolean preview) {
+            return new SiteRequests.Refuse(token, Optional.of(preview));
         }
     }
 
@@ -337,8 +337,8 @@ public final class SiteCommand extends CommandGroup {
         }
 
         @Override
-        Object request() {
-            return new NoBody();
+        Object request(boolean preview) {
+            return new DryRunRequest(Optional.of(preview));
         }
 
         @Override

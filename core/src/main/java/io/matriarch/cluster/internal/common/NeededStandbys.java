@@ -34,12 +34,22 @@ public final class NeededStandbys {
     /** Whether commits go on now, and would wait without that standby. */
     public static boolean isLast(DecisionContext context, InstanceId standby) {
         var state = context.state();
-        var streaming = context.members(id -> streams(context, id));
+        var streaming = context.members(
+                id -> streams(context, id) || (id.equals(standby) && mayAcknowledgeUnseen(context, id)));
         var others = streaming.stream().filter(id -> !id.equals(standby)).toList();
         return state.leader()
                 .map(Leadership::instance)
                 .filter(primary -> !commitsWait(state, primary, streaming) && commitsWait(state, primary, others))
                 .isPresent();
+    }
+
+    /** PostgreSQL goes on without its agent. A standby that the primary no longer lists soon counts as lost. */
+    private static boolean mayAcknowledgeUnseen(DecisionContext context, InstanceId id) {
+        var member = context.state().instance(id).orElseThrow();
+        return context.seen().node(id).word().isEmpty()
+                && member.membership() == Membership.JOINED
+                && !member.hostOrNone().phase().isOutOfService()
+                && context.state().standbys().standbys().contains(id);
     }
 
     /** Whether it is a standby in service that receives WAL. */

@@ -51,10 +51,6 @@ final class Draft {
         return events.stream().filter(type::isInstance).map(type::cast);
     }
 
-    ClusterState after() {
-        return after;
-    }
-
     /** Adds the plan of what the command does later. */
     void include(Plan later) {
         steps.addAll(later.steps());

@@ -5,6 +5,7 @@ import io.matriarch.cluster.internal.common.NeededStandbys;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.event.ClusterRemovalStarted;
+import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.discard.Destruction;
@@ -19,10 +20,17 @@ import java.util.stream.Stream;
 /** The plans of the commands that stop, restart or take away members. */
 record MemberEffects(Draft plan) {
 
-    void switchover(SwitchoverStarted started) {
-        plan.step("shut %s down, promote %s, and restart %1$s as a standby", started.from(), started.to());
-        switchoverClients();
-        plan.promote(started.to());
+    /** The leader of a standby cluster changes by the event of a failover. */
+    void switchover() {
+        plan.events(SwitchoverStarted.class).forEach(started -> {
+            plan.step("shut %s down, promote %s, and restart %1$s as a standby", started.from(), started.to());
+            switchoverClients();
+            plan.promote(started.to());
+        });
+        plan.events(FailoverStarted.class).forEach(started -> {
+            plan.step("let %s follow the upstream, and the other members follow it", started.to());
+            plan.promote(started.to());
+        });
     }
 
     private void switchoverClients() {

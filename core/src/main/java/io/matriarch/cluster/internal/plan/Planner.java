@@ -6,6 +6,7 @@ import io.matriarch.cluster.RunningOperations;
 import io.matriarch.cluster.internal.Admission;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.catalog.CatalogPlans;
+import io.matriarch.cluster.internal.common.NeededStandbys;
 import io.matriarch.cluster.internal.drain.DrainWarnings;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -19,16 +20,26 @@ import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.RolloutStarted;
 import io.matriarch.protocol.event.ScheduleCancelled;
-import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.defaults.DefaultParameters;
 import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.internal.host.HostRequest;
 import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.ParameterChange;
 import java.util.List;
+import java.util.Optional;
 
 /** Works out the {@link Plan} of an accepted command from the state before it and the events that its decider has chosen. */
 public final class Planner {
+
+    private static final List<String> BOUND_TO_PRIMARY = List.of(
+            "max_connections",
+            "max_locks_per_transaction",
+            "max_prepared_transactions",
+            "max_wal_senders",
+            "max_worker_processes");
 
     private final Draft plan;
     private final ClusterState state;
@@ -51,6 +62,42 @@ public final class Planner {
         return plan.plan(command.word());
     }
 
+    /** The plan of an {@code apply} that restarts those members, which only its caller can tell from their pending parameters. */
+    public static Plan of(
+            DecisionContext before,
+            ClusterCommand.Apply command,
+            List<ClusterEvent> events,
+            List<InstanceId> restarted) {
+        var plan = new Draft(before, events);
+        var state = before.state();
+        var hasSuccessor = !before.members(id -> NeededStandbys.streams(before, id)
+                        && Standing.of(state, id).asSynchronous().mayLead())
+                .isEmpty();
+        var planner = new Planner(plan);
+        planner.apply();
+        planner.members.restartInTurn(
+                restarted,
+                !hasSuccessor || mayLower(state.settings(), command.spec().settings()));
+        return plan.plan(command.word());
+    }
+
+    /** A standby cannot run with a lower value than its primary, so the primary is restarted first, in place. */
+    private static boolean mayLower(ClusterSettings before, ClusterSettings after) {
+        return ParameterChange.of(before, after).names().stream()
+                .filter(BOUND_TO_PRIMARY::contains)
+                .anyMatch(name -> number(after, name)
+                        .flatMap(next -> number(before, name).filter(present -> present < next))
+                        .isEmpty());
+    }
+
+    /** Empty where the host decides. */
+    private static Optional<Long> number(ClusterSettings settings, String name) {
+        return Optional.ofNullable(
+                        new DefaultParameters(settings).withDeclared().get(name))
+                .filter(text -> text.matches("[0-9]{1,9}"))
+                .map(Long::parseLong);
+    }
+
     /** It has no default, so a new command does not compile without its plan. */
     private void describe(ClusterCommand command, List<ClusterEvent> events) {
         switch (command) {
@@ -61,7 +108,8 @@ public final class Planner {
             case ClusterCommand.RemoveInstance c -> members.remove(c.instance(), c.deleteData());
             case ClusterCommand.RemoveCluster _ -> members.removeAll();
             case ClusterCommand.Adopt _, ClusterCommand.Release _ -> handover();
-            case ClusterCommand.Switchover _, ClusterCommand.Failover _ -> changeOfPrimary();
+            case ClusterCommand.Switchover _ -> members.switchover();
+            case ClusterCommand.Failover _ -> failover();
             case ClusterCommand.Pause c ->
                 plan.step(
                         c.handsOff().orElse(false)
@@ -94,7 +142,7 @@ public final class Planner {
                     case HostRequest.Queue(var order) -> members.drain(id, order);
                     case HostRequest.Replace replace -> members.replace(id, replace);
                     case HostRequest.Undrain _ -> members.undrain(id);
-                    case HostRequest.Promote _ -> changeOfPrimary();
+                    case HostRequest.Promote _ -> members.switchover();
                     case HostRequest.Advance _, HostRequest.Wait _, HostRequest.Fail _ ->
                         plan.step("go on with the work on the host of %s", id);
                 }
@@ -108,18 +156,6 @@ public final class Planner {
                 .flatMap(ordered -> ordered.order().drops().stream())
                 .map(CatalogPlans::destruction)
                 .forEach(plan::destroy);
-        var restarted = plan.before.members(
-                id -> plan.events(RolloutStarted.class).findAny().isPresent()
-                        && !ParameterChange.of(
-                                        state.settingsOf(id), plan.after().settingsOf(id))
-                                .readAtStart()
-                                .isEmpty());
-        members.restartInTurn(
-                restarted,
-                plan.before
-                        .members(id -> !state.isLedBy(id)
-                                && Standing.of(state, id).asSynchronous().mayLead())
-                        .isEmpty());
     }
 
     private void handover() {
@@ -138,9 +174,8 @@ public final class Planner {
         });
     }
 
-    /** Also for the commands that end another operation this way. */
-    private void changeOfPrimary() {
-        plan.events(SwitchoverStarted.class).forEach(members::switchover);
+    /** With force it may also end an upgrade or an adoption. */
+    private void failover() {
         plan.events(RevocationStarted.class).forEach(data::detach);
         plan.events(FailoverStarted.class).forEach(data::failover);
         data.rollback();
@@ -171,7 +206,7 @@ public final class Planner {
             }
         } else if (!events.isEmpty()) {
             switch (command.what()) {
-                case Maintenance.Switchover _ -> changeOfPrimary();
+                case Maintenance.Switchover _ -> members.switchover();
                 case Maintenance.Restart restart -> members.restart(restart.instance());
                 case Maintenance.Reload(var id) -> plan.step("reload the configuration of %s", id);
                 case Maintenance.RollingRestart _ ->
@@ -187,10 +222,9 @@ public final class Planner {
                 .forEach(operation -> operation.endedBy(command).ifPresent(ending -> {
                     plan.step("end %s, which loses %s", operation.title(), ending.loses());
                     if (command.force() && operation.force().isPresent()) {
-                        plan.harm(
-                                Harm.Kind.DESTROYS_DATA,
+                        plan.loseCommits(
                                 operation.id() + " " + operation.progress().phase(),
-                                "loses " + ending.loses());
+                                "what --force gives up: " + ending.loses());
                     }
                     if (operation.stage() == Admission.Stage.BRANCH) {
                         plan.destroy(

@@ -102,7 +102,7 @@ public final class InstanceAddresses {
     }
 
     /** Drained hosts go first, so that each is known before it is patched or rebooted. Queued hosts follow. */
-    private void refresh(List<FleetHost> hosts) {
+    private synchronized void refresh(List<FleetHost> hosts) {
         var now = clock.instant();
         var due = hosts.stream()
                 .map(host -> Map.entry(host, expiry(host)))
@@ -130,7 +130,7 @@ public final class InstanceAddresses {
                 declared(host),
                 listed.orElse(last == null ? List.of() : last.listed()),
                 operation(host),
-                clock.instant().plus(listed.isPresent() ? VALIDITY : RETRY));
+                clock.instant().plus(listed.isPresent() || !host.isBusy() ? VALIDITY : RETRY));
     }
 
     /** With {@code ansible_port}, {@code ansible_host} may be another machine that forwards that port. */

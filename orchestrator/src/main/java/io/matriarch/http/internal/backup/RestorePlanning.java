@@ -43,6 +43,13 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
                         DecisionContext.of(view.orElseThrow(() -> Journal.noSuchCluster(cluster)), clock.instant()));
     }
 
+    /** The same for a command whose plan is made here. */
+    CompletionStage<DecisionContext> contextOfPlan(ClusterName cluster) {
+        return gateway.view(cluster)
+                .thenApply(view -> DecisionContext.withBackups(
+                        view.orElseThrow(() -> Journal.noSuchCluster(cluster)), clock.instant()));
+    }
+
     /**
      * The planner for those hosts, the preferred one first.
      *

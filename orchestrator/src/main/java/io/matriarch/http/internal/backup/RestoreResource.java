@@ -91,7 +91,7 @@ public record RestoreResource(RestorePlanning planning) {
 
     private CompletionStage<HttpResponse> plan(Call call) {
         var asked = command(call);
-        return planning.context(call.cluster()).thenCompose(context -> {
+        return planning.contextOfPlan(call.cluster()).thenCompose(context -> {
             var _ = RestorePlanning.plan(context, asked);
             return planner(context, asked)
                     .thenCompose(planner -> choose(context, planner, asked).thenApply(plan -> {

@@ -45,7 +45,7 @@ public record StanzaTakeoverResource(RestorePlanning planning) {
 
     private CompletionStage<HttpResponse> takeOver(Call call) {
         CommandResource.bare(call, BACKUP);
-        return planning.context(call.cluster())
+        return planning.contextOfPlan(call.cluster())
                 .thenCompose(context -> plan(context).thenCompose(found -> {
                     call.requireAgreed(completed(RestorePlanning.plan(context, command(found)), found));
                     return new CommandResource(planning.gateway())
@@ -64,7 +64,7 @@ public record StanzaTakeoverResource(RestorePlanning planning) {
 
     private CompletionStage<HttpResponse> show(Call call) {
         var cluster = call.allowing().cluster();
-        return planning.context(cluster)
+        return planning.contextOfPlan(cluster)
                 .thenCompose(context -> plan(context)
                         .thenApply(found -> Answers.json(
                                 200,

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
@@ -263,7 +264,18 @@ public record HostResource(
         var plans = new ArrayList<Plan>();
         var operation = Optional.<OperationId>empty();
         for (var host : hosts) {
-            var answer = ask(call, host, request.apply(host), dryRun);
+            CommandAnswer answer;
+            try {
+                answer = ask(call, host, request.apply(host), dryRun);
+            } catch (CompletionException unanswered) {
+                // A 503 would say that nothing was done.
+                throw operation.isEmpty()
+                        ? unanswered
+                        : new Rejection(
+                                Fault.TIMED_OUT,
+                                "%s did not answer; %d hosts are queued already, which `matriarch host abort` ends"
+                                        .formatted(host.cluster().name(), changed.size()));
+            }
             if (answer instanceof CommandAnswer.Refused(var refusal) && operation.isPresent()) {
                 throw new Rejection(
                         Fault.of(refusal),

@@ -217,7 +217,7 @@ final class ApplyPlanning {
                 yield new ApplyDraft(
                         inventory,
                         withAwaitedSessions(AccessNotices.withSteps(planned.plan(), inventory, current), views),
-                        decided(inventory, views, drifts),
+                        decided(inventory, planned.plan(), views, drifts),
                         destroyed,
                         changed,
                         unheeded,
@@ -332,13 +332,18 @@ final class ApplyPlanning {
 
     /** What each cluster's decider makes of its declaration. A guard's refusal stops the whole inventory, also in a dry run. */
     private SortedMap<ClusterName, Plan> decided(
-            Inventory inventory, List<ClusterView> views, SortedMap<ClusterName, DriftReport> drifts) {
+            Inventory inventory, ApplyPlan steps, List<ClusterView> views, SortedMap<ClusterName, DriftReport> drifts) {
         var now = clock.instant();
         var byName = new TreeMap<ClusterName, ClusterView>();
         views.forEach(view -> byName.put(view.state().name(), view));
         var plans = new TreeMap<ClusterName, Plan>();
+        var restarted = new TreeMap<ClusterName, List<InstanceId>>();
+        steps.steps().stream()
+                .filter(PlanStep.Restart.class::isInstance)
+                .map(PlanStep.Restart.class::cast)
+                .forEach(restart -> restarted.put(restart.cluster(), restart.instances()));
         inventory.clusters().forEach((name, declared) -> {
-            var context = DecisionContext.of(
+            var context = DecisionContext.withBackups(
                     byName.getOrDefault(name, new ClusterView(ClusterState.unknown(name), 0, List.of())), now);
             var command = new ClusterCommand.Apply(Optional.ofNullable(drifts.get(name))
                     .map(drift -> declared.spec().with(drift.findings()))
@@ -347,7 +352,8 @@ final class ApplyPlanning {
                     name,
                     switch (ClusterDecider.decide(
                             context.state(), command, context.seen(), context.now(), context.ids())) {
-                        case Decision.Accepted accepted -> Planner.of(context, command, accepted.events());
+                        case Decision.Accepted accepted ->
+                            Planner.of(context, command, accepted.events(), restarted.getOrDefault(name, List.of()));
                         case Decision.Refused(Refusal.Guarded guarded) -> throw Rejection.of(guarded);
                         case Decision.Refused(var refusal) ->
                             Planner.of(context, command, List.of())

@@ -22,7 +22,7 @@ final class ProbedVotersTest {
 
     @Test
     void aMemberOnASecondAddressCountsForTheHostOfTheInstance() throws IOException {
-        var member = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        var member = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         member.createContext("/metrics", exchange -> {
             var metrics = "etcd_server_has_leader 1\netcd_server_is_leader 1\n".getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, metrics.length);

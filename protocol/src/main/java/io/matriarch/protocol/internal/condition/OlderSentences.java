@@ -57,7 +57,7 @@ public final class OlderSentences {
                 .toList();
     }
 
-    /** The condition that an entry of the {@code troubles} of an agent up to 0.4.0 stands for. */
+    /** The condition that an entry of {@link AgentReport#troubles} from an agent up to 0.4.0 stands for. */
     public static Condition condition(String trouble) {
         var closed = CLOSED.matcher(trouble);
         var proxy = BROKEN_PROXY.matcher(trouble);
@@ -73,5 +73,15 @@ public final class OlderSentences {
         return proxy.lookingAt()
                 ? Condition.about(Condition.Code.SIDECAR_FAILING, proxy.group(1), trouble)
                 : Condition.of(Condition.Code.OTHER, trouble);
+    }
+
+    /** Stands in for {@code Shortfall.object}. */
+    public static boolean isAbout(String shortfall, String object) {
+        return shortfall.startsWith(object + ": ");
+    }
+
+    /** Stands in for the {@code conditions} of a row from an older server. */
+    public static boolean confirmsHandsOff(String note) {
+        return note.contains(AgentReport.HANDS_OFF);
     }
 }

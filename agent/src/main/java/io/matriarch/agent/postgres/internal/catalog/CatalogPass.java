@@ -99,7 +99,7 @@ final class CatalogPass {
                     Optional.ofNullable(DatabaseConvergence.read(connection).get(spec.name())));
         });
         if (!(answer instanceof Sql.Answer.Value<Made>(var made))) {
-            failures.add(new Shortfall(outside + ": " + answer.problem()));
+            failures.add(Shortfall.of(outside, answer.problem(), false));
             keep(outside);
             keep(inside);
         } else if (made.present().isEmpty()) {
@@ -184,7 +184,7 @@ final class CatalogPass {
             return true;
         });
         if (answer.toOptional().isEmpty()) {
-            failures.add(new Shortfall(object + ": " + answer.problem()));
+            failures.add(Shortfall.of(object, answer.problem(), false));
             keep(part);
         }
     }

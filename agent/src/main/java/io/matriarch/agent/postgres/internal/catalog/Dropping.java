@@ -70,7 +70,7 @@ final class Dropping {
         var object = target.withoutOid().describe();
         var answer = session.ask(Convergence.PATIENCE, connection -> presentName(connection, target));
         if (!(answer instanceof Sql.Answer.Value<List<String>>(var names))) {
-            return new Result.Failed(List.of(new Shortfall(object + ": " + answer.problem())));
+            return new Result.Failed(List.of(Shortfall.of(object, answer.problem(), false)));
         }
         if (!names.contains(target.name())) {
             return names.isEmpty() ? new Result.Gone() : new Result.Renamed();
@@ -100,6 +100,6 @@ final class Dropping {
     static List<Shortfall> execute(Sql session, String object, String... statements) {
         var steps = Stream.of(statements).map(sql -> new SqlStep(object, sql)).toList();
         var answer = session.ask(Convergence.PATIENCE, connection -> SqlStep.execute(connection, steps));
-        return answer.toOptional().orElseGet(() -> List.of(new Shortfall(object + ": " + answer.problem())));
+        return answer.toOptional().orElseGet(() -> List.of(Shortfall.of(object, answer.problem(), false)));
     }
 }

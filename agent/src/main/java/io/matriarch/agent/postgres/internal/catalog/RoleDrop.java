@@ -86,7 +86,7 @@ final class RoleDrop {
     List<Shortfall> run() {
         var answer = maintenance.ask(Convergence.PATIENCE, connection -> databasesOf(connection, role.name()));
         if (!(answer instanceof Sql.Answer.Value<List<DatabaseName>>(var databases))) {
-            return List.of(new Shortfall(object + ": " + answer.problem()));
+            return List.of(Shortfall.of(object, answer.problem(), false));
         }
         var failures = new ArrayList<>(execute(maintenance, CREATE_HEIR));
         for (var database : failures.isEmpty() ? databases : List.<DatabaseName>of()) {

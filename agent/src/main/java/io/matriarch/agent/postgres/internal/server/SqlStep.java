@@ -57,7 +57,7 @@ public record SqlStep(String object, String statement) {
                         ? "a statement in database %s timed out waiting for a lock that another transaction holds; see pg_locks"
                                 .formatted(connection.getCatalog())
                         : Sql.firstLine(e);
-                failures.add(new Shortfall(step.object() + ": " + why, step.wantsSoftware(e)));
+                failures.add(Shortfall.of(step.object(), why, step.wantsSoftware(e)));
             }
         }
         return failures;

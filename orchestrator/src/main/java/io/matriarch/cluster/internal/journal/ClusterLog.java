@@ -1,4 +1,4 @@
-package io.matriarch.cluster;
+package io.matriarch.cluster.internal.journal;
 
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
@@ -11,18 +11,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /** What a cluster's actor tells the operator who reads the log. */
-final class ClusterLog {
+public final class ClusterLog {
 
     private final ClusterName name;
     private final Supplier<Logger> log;
     private final EventNarrator narrator = new EventNarrator();
 
-    ClusterLog(ClusterName name, Supplier<Logger> log) {
+    public ClusterLog(ClusterName name, Supplier<Logger> log) {
         this.name = name;
         this.log = log;
     }
 
-    void recovered(ClusterState state) {
+    public void recovered(ClusterState state) {
         if (state.lifecycle() != Lifecycle.UNKNOWN) {
             log.get()
                     .info(
@@ -40,7 +40,7 @@ final class ClusterLog {
     }
 
     /** What {@code matriarch events} would print. */
-    void persisted(List<? extends ClusterEvent> events) {
+    public void persisted(List<? extends ClusterEvent> events) {
         if (log.get().isInfoEnabled()) {
             for (var event : events) {
                 log.get().info("{}: {}", name, narrator.sentence(event));
