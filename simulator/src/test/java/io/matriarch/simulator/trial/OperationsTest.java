@@ -62,9 +62,9 @@ class OperationsTest {
                 var plan = SETTINGS.draw(PROFILE, seed);
                 if (!planned.containsAll(plan.commands())) {
                     trial.run(SETTINGS, plan, seed, History.Precision.MOMENTS, (_, happening) -> {
-                        if (happening instanceof Happening.CommandGiven(var command)) {
-                            given.add(command.getClass());
-                            if (command instanceof ClusterCommand.WithOptions options) {
+                        if (happening instanceof Happening.CommandGiven sent) {
+                            given.add(sent.command().getClass());
+                            if (sent.command() instanceof ClusterCommand.WithOptions options) {
                                 given.add(options.command().getClass());
                             }
                         } else if (happening instanceof Happening.FaultBegan began
