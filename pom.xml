@@ -56,14 +56,14 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <cron.version>9.2.1</cron.version>
     <error.prone.version>2.46.0</error.prone.version>
-    <flyway.version>13.12.0</flyway.version>
-    <grpc.version>1.84.3</grpc.version>
+    <flyway.version>13.15.0</flyway.version>
+    <grpc.version>1.86.0</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
     <h2.version>2.4.240</h2.version>
-    <hikari.version>7.0.2</hikari.version>
-    <jackson.version>2.23.0</jackson.version>
+    <hikari.version>7.1.0</hikari.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- Flyway's own; ours is Jackson 2. -->
-    <jackson3.version>3.1.7</jackson3.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jclouds.version>2.7.0</jclouds.version>
     <json.schema.version>2.0.8</json.schema.version>
@@ -71,21 +71,21 @@
     <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.13.4</junit.version>
-    <logback.version>1.5.38</logback.version>
-    <micrometer.version>1.16.8</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.12.15</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <opentelemetry.version>1.63.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
-    <postgresql.version>42.7.14</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>3.25.9</protobuf.version>
     <s3proxy.version>3.3.0</s3proxy.version>
     <servlet.version>6.0.0</servlet.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <sshj.version>0.41.2</sshj.version>
-    <typesafe.config.version>1.4.5</typesafe.config.version>
+    <typesafe.config.version>1.4.10</typesafe.config.version>
 
     <skipTests>false</skipTests>
     <unit.tests.skip>${skipTests}</unit.tests.skip>
