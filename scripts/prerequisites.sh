@@ -50,6 +50,8 @@ find_jdk() {
 # Sets JAVA_HOME, for everything that is started from here.
 require_jdk() {
     local home
+    # Debian 12 has no package of it.
+    if ! find_jdk >/dev/null && have apt-get && ! grep -qsx 'VERSION_ID="12"' /etc/os-release; then require_packages jdk; fi
     home=$(find_jdk) || die "Matriarch needs a JDK $NEEDED_JDK or newer, and there is none in JAVA_HOME (${JAVA_HOME:-not set})," \
         "on the PATH or in /usr/lib/jvm. Install one (Temurin $NEEDED_JDK, or openjdk-$NEEDED_JDK-jdk-headless where the" \
         "distribution has it), or set JAVA_HOME to its directory."
@@ -72,6 +74,8 @@ have() { command -v "$1" >/dev/null || [ -x "/usr/sbin/$1" ] || [ -x "/sbin/$1" 
 # Prints "PACKAGE<tab>PURPOSE" for each missing package that $1 needs.
 missing_packages() {
     case $1 in
+        jdk) { find_jdk >/dev/null || printf 'openjdk-%s-jdk-headless\tbuilds and runs Matriarch\n' "$NEEDED_JDK"; } && return ;;
+        maven) { have mvn || printf 'maven\tbuilds Matriarch\n'; } && return ;;
         linters) missing_for_linters && return ;;
         api) missing_for_api && return ;;
         packaging) missing_for_packaging && return ;;
