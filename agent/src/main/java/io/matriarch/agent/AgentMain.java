@@ -40,6 +40,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.TimeZone;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -191,7 +192,7 @@ public final class AgentMain {
                 var callbacks = new CallbackRunner(config.instance(), home.directory(), account, troubles);
                 var poolers = new PoolerExporter(home.directory(), waiting, troubles);
                 var logs = LogShipper.start(home.directory(), InstantSource.system(), Pause.real(), troubles);
-                var _ = LogKeeper.start(home.directory(), Pause.real())) {
+                var _ = LogKeeper.start(home.directory(), Optional.of(server.logCollector()), Pause.real())) {
 
             // The JDBC driver sends the default zone with every login, and PostgreSQL refuses a name that it does not
             // know.

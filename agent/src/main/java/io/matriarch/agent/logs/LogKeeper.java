@@ -1,5 +1,6 @@
 package io.matriarch.agent.logs;
 
+import io.matriarch.agent.postgres.LogCollector;
 import io.matriarch.runtime.Pause;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -10,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +27,11 @@ public final class LogKeeper implements AutoCloseable {
 
     private final Path instance;
     private final Pause pause;
+    private final Optional<LogCollector> collector;
     private final Thread thread = Thread.ofVirtual().name("log keeper").unstarted(this::run);
 
-    private LogKeeper(Path instance, Pause pause) {
+    private LogKeeper(Path instance, Optional<LogCollector> collector, Pause pause) {
+        this.collector = collector;
         this.instance = instance;
         this.pause = pause;
     }
@@ -38,7 +42,12 @@ public final class LogKeeper implements AutoCloseable {
      * @param instance the directory of the instance
      */
     public static LogKeeper start(Path instance, Pause pause) {
-        var keeper = new LogKeeper(instance, pause);
+        return start(instance, Optional.empty(), pause);
+    }
+
+    /** The same, and at the files of the collector. */
+    public static LogKeeper start(Path instance, Optional<LogCollector> collector, Pause pause) {
+        var keeper = new LogKeeper(instance, collector, pause);
         keeper.thread.start();
         return keeper;
     }
@@ -46,11 +55,25 @@ public final class LogKeeper implements AutoCloseable {
     private void run() {
         try {
             while (true) {
+                collector.ifPresent(own -> look(own, LARGEST_BYTES));
                 look(instance, LARGEST_BYTES);
                 pause.pause(BETWEEN_LOOKS);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    static void look(LogCollector collector, long largestBytes) {
+        try {
+            for (var file : collector.files()) {
+                if (file.toFile().length() > largestBytes) {
+                    collector.reopen();
+                    putAside(file);
+                }
+            }
+        } catch (IOException | RuntimeException failure) {
+            LOG.warn("cannot rotate PostgreSQL's log: {}", failure.toString());
         }
     }
 

@@ -3,7 +3,10 @@ package io.matriarch.agent.postgres;
 import io.matriarch.agent.postgres.internal.directory.DataLayout;
 import io.matriarch.agent.postgres.internal.directory.WalVolume;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.ServerProcesses;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +50,7 @@ final class DependencyWatch implements AutoCloseable {
                     }
                     if (round % ROUNDS_PER_LAYOUT_CHECK == 0) {
                         check("the storage layout", this::checkLayout, report);
+                        check("the unit of PostgreSQL", this::checkUnit, report);
                     }
                 }
             } catch (InterruptedException e) {
@@ -67,6 +71,22 @@ final class DependencyWatch implements AutoCloseable {
             return problems;
         } catch (IOException e) {
             return List.of(ServerFiles.describe(e));
+        }
+    }
+
+    private List<String> checkUnit() {
+        var postmaster = server.processes.postmaster();
+        try {
+            return postmaster.isEmpty()
+                    ? List.of()
+                    : FormerUnit.problem(
+                                    Files.readString(ServerProcesses.PROC.resolve(postmaster.get() + "/cgroup")),
+                                    Path.of("/etc/systemd/system"),
+                                    server.home.directory())
+                            .stream()
+                            .toList();
+        } catch (IOException hasExited) {
+            return List.of();
         }
     }
 

@@ -168,6 +168,10 @@ public final class LocalPostgres implements PostgresServer {
         watch.start(report);
     }
 
+    public LogCollector logCollector() {
+        return new LogCollector(server);
+    }
+
     List<String> checkCatalog() {
         return declarations.checkCatalog();
     }

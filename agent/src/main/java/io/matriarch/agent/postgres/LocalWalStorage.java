@@ -58,6 +58,13 @@ record LocalWalStorage(
 
     @Override
     public WalStorage.Check repair(Optional<Lsn> replayed, Optional<Lsn> target, List<Upstream> members) {
+        var isKnown = wal.isKnownFormat();
+        var check = checkAndRepair(replayed, target, isKnown ? members : List.of());
+        // A promotion still has to learn that the WAL ends within a record.
+        return isKnown || !(check instanceof WalStorage.Check.Damaged) ? check : new WalStorage.Check.Intact();
+    }
+
+    private WalStorage.Check checkAndRepair(Optional<Lsn> replayed, Optional<Lsn> target, List<Upstream> members) {
         try {
             var control = inspection.control();
             new WalFiles(home.data()).extendTruncated(control);
@@ -176,7 +183,8 @@ record LocalWalStorage(
                             theirs.history().current().compareTo(ours.history().current()) > 0);
             for (var answer = poll.next(); answer.isPresent(); answer = poll.next()) {
                 var theirs = answer.get().past();
-                if (theirs.receives()
+                if (survey.isKnownFormat()
+                        && theirs.receives()
                         && theirs.system().equals(ours.system())
                         && theirs.history().equals(ours.history())
                         && !survey.run().covers(theirs.end())) {

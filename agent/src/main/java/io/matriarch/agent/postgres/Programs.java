@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.internal.TestedVersions;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -57,7 +58,7 @@ public record Programs(Path directory, int major) {
     }
 
     /**
-     * Looks in {@code declared} first, then in the usual places, for {@code major} or the newest.
+     * Looks in {@code declared} first, then in the usual places, for {@code major} or the newest tested version.
      */
     public static Search find(List<String> declared, Optional<Integer> major) {
         var candidates = new ArrayList<Programs>();
@@ -74,7 +75,9 @@ public record Programs(Path directory, int major) {
             candidates.sort(Comparator.comparingInt(Programs::major).reversed());
         }
         return candidates.stream()
-                .filter(programs -> major.isEmpty() || major.get() == programs.major())
+                .filter(programs -> major.isPresent()
+                        ? major.get() == programs.major()
+                        : !declared.isEmpty() || TestedVersions.isTested(programs.major()))
                 .findFirst()
                 .<Search>map(Search.Found::new)
                 .orElseGet(() -> new Search.Missing("cannot find the binaries of PostgreSQL"
@@ -83,7 +86,10 @@ public record Programs(Path directory, int major) {
                                 ? "/usr/lib/postgresql/*/bin, /usr/pgsql-*/bin"
                                 : String.join(", ", declared))
                         + candidates.stream()
-                                .map(other -> "; found version " + other.major())
+                                .map(other -> "; found version " + other.major()
+                                        + (TestedVersions.isTested(other.major())
+                                                ? ""
+                                                : ", which is untested and needs pg_version"))
                                 .reduce("", String::concat)));
     }
 

@@ -73,6 +73,6 @@ record ServerStart(
                 && !server.installation.isStandby()
                 && !server.inspection.control().wasStandby()
                 && !server.inspection.control().isCleanlyShutDown()
-                && wal.survey().damage().isEmpty();
+                && wal.survey().isWhole();
     }
 }

@@ -8,15 +8,12 @@ import io.matriarch.agent.sidecar.Sidecar.Reload;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -37,8 +34,7 @@ final class PostgresExporter {
     private static final String PASSWORD_FILE = "password";
     private static final String URL_FILE = "url";
     private static final String QUERIES_FILE = "queries.yml";
-    private static final String QUERIES = resource(QUERIES_FILE);
-    private static final String LATER_QUERIES = resource("queries-since-0.13.yml");
+
     private static final String READ_COMMITTED = "PGOPTIONS=-c default_transaction_isolation=read\\ committed";
     private static final Pattern COLLECTOR = Pattern.compile("collector\\.(\\w+)");
     private static final Duration HELP_TIMEOUT = Duration.ofSeconds(10);
@@ -151,11 +147,9 @@ final class PostgresExporter {
         files.put(
                 PASSWORD_FILE,
                 "*:*:*:*:" + password(config).replace("\\", "\\\\").replace(":", "\\:"));
-        files.put(QUERIES_FILE, QUERIES);
-        if (collectors.contains("stat_user_tables")) {
-            command.addAll(List.of("--no-collector.stat_user_tables", "--no-collector.statio_user_tables"));
-            files.put(QUERIES_FILE, QUERIES + LATER_QUERIES);
-        }
+        var queries = new ExporterQueries(collectors);
+        files.put(QUERIES_FILE, queries.text());
+        command.addAll(queries.options());
         // This collector asks for columns that PostgreSQL 17 has removed, which would log an error in every scrape.
         if (collectors.contains("bgwriter") && config.settings().majorVersion().orElse(0) >= 17) {
             command.add("--no-collector.bgwriter");
@@ -203,13 +197,5 @@ final class PostgresExporter {
     /** In the password of a URL a plus sign is no space. */
     private static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
-    }
-
-    private static String resource(String name) {
-        try (var stream = Objects.requireNonNull(PostgresExporter.class.getResourceAsStream(name), name)) {
-            return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
     }
 }

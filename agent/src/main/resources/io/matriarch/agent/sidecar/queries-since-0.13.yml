@@ -1,12 +1,4 @@
 
-# postgres_exporter 0.13 and later lack this column, which the alert DataDamaged needs.
-pg_stat_database:
-  query: SELECT datid, datname, checksum_failures FROM pg_stat_database WHERE checksum_failures IS NOT NULL
-  metrics:
-    - datid: { usage: LABEL }
-    - datname: { usage: LABEL }
-    - checksum_failures: { usage: COUNTER, description: Data page checksum failures }
-
 # The built-in collectors have these series for every table of the database postgres; here only the 50 largest have them.
 # A column that is not listed becomes an untyped metric. Reading the size of a locked table would wait for the lock.
 # OFFSET 0 keeps the planner from computing the view for all tables.

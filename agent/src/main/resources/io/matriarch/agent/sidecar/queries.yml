@@ -1,9 +1,10 @@
 # Queries for every version of postgres_exporter. A metric is named after its section and its column.
+# ExporterQueries expands the function "label". The exporter panics on a label that is not UTF-8, so no built-in query may select a name.
 
 # The built-in query of 0.11 fails on a standby.
 pg_replication_slots:
   query: >
-    SELECT slot_name, coalesce(database, '') AS database, active::int AS active,
+    SELECT slot_name, coalesce(label(database), '') AS database, active::int AS active,
     pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_receive_lsn() ELSE pg_current_wal_lsn() END,
     restart_lsn) AS pg_wal_lsn_diff
     FROM pg_replication_slots WHERE restart_lsn IS NOT NULL
@@ -14,7 +15,7 @@ pg_replication_slots:
     - pg_wal_lsn_diff: { usage: GAUGE, description: Replication lag in bytes }
 
 pg_wraparound:
-  query: SELECT datname, age(datfrozenxid) AS xid_age, mxid_age(datminmxid) AS multixact_age FROM pg_database
+  query: SELECT label(datname) AS datname, age(datfrozenxid) AS xid_age, mxid_age(datminmxid) AS multixact_age FROM pg_database
   metrics:
     - datname: { usage: LABEL }
     - xid_age: { usage: GAUGE, description: Age of the oldest unfrozen transaction ID }
@@ -24,7 +25,7 @@ pg_wraparound:
 pg_database:
   cache_seconds: 300
   query: >
-    SELECT datname, CASE WHEN clock_timestamp() < statement_timestamp() + '3s' THEN pg_database_size(oid) END AS size_bytes,
+    SELECT label(datname) AS datname, CASE WHEN clock_timestamp() < statement_timestamp() + '3s' THEN pg_database_size(oid) END AS size_bytes,
       datconnlimit AS connection_limit FROM pg_database
   metrics:
     - datname: { usage: LABEL }
@@ -55,7 +56,7 @@ pg_top_statement:
             (micros - coalesce(($1 -> key -> 1)::bigint, 0))::float8 / 1e6 AS seconds
           FROM statement)
         SELECT (SELECT jsonb_object_agg(key, ARRAY[calls, micros]) FROM statement), (SELECT json_agg(top) FROM (
-          SELECT datname, queryid::text, seconds / $2 AS load, calls / $2 AS calls_per_second, seconds / calls AS mean_seconds
+          SELECT label(datname) AS datname, queryid::text, seconds / $2 AS load, calls / $2 AS calls_per_second, seconds / calls AS mean_seconds
           FROM growth JOIN pg_database ON oid = dbid
           WHERE calls > 0 AND seconds >= 0 AND $2 > 0 ORDER BY seconds DESC LIMIT 20) top)
         $query$, home)
@@ -87,7 +88,7 @@ pg:
 
 pg_db:
   query: >
-    SELECT datname, age(datfrozenxid) AS age, datconnlimit AS conn_limit, pg_stat_get_db_numbackends(oid) AS numbackends,
+    SELECT label(datname) AS datname, age(datfrozenxid) AS age, datconnlimit AS conn_limit, pg_stat_get_db_numbackends(oid) AS numbackends,
     pg_stat_get_db_active_time(oid) / 1000 AS active_time FROM pg_database
   metrics:
     - datname: { usage: LABEL }
@@ -98,7 +99,7 @@ pg_db:
 
 pg_activity:
   query: >
-    SELECT datname, state, count(*) FROM pg_stat_activity
+    SELECT label(datname) AS datname, state, count(*) FROM pg_stat_activity
     WHERE backend_type = 'client backend' AND datname IS NOT NULL AND state IS NOT NULL GROUP BY datname, state
   metrics:
     - datname: { usage: LABEL }
@@ -126,3 +127,27 @@ pg_repl:
     - appname: { usage: LABEL }
     - replay_diff: { usage: GAUGE, description: Bytes of WAL that the standby has not replayed }
     - replay_lag: { usage: GAUGE, description: Replay lag of the standby in seconds }
+
+# These replace built-in queries, and keep their series.
+pg_stat_database_conflicts:
+  query: >
+    SELECT *, label(datname) AS datname FROM pg_stat_database_conflicts
+  metrics:
+    - datid: { usage: LABEL }
+    - datname: { usage: LABEL }
+    - confl_tablespace: { usage: COUNTER, description: Queries canceled by dropped tablespaces }
+    - confl_lock: { usage: COUNTER, description: Queries canceled by lock timeouts }
+    - confl_snapshot: { usage: COUNTER, description: Queries canceled by old snapshots }
+    - confl_bufferpin: { usage: COUNTER, description: Queries canceled by pinned buffers }
+    - confl_deadlock: { usage: COUNTER, description: Queries canceled by deadlocks }
+
+pg_locks:
+  query: >
+    SELECT label(datname) AS datname, known AS mode, coalesce(held, 0) AS count
+    FROM pg_database d CROSS JOIN unnest('{accesssharelock,rowsharelock,rowexclusivelock,shareupdateexclusivelock,sharelock,
+    sharerowexclusivelock,exclusivelock,accessexclusivelock,sireadlock}'::text[]) known
+    LEFT JOIN (SELECT database, lower(mode), count(*) FROM pg_locks GROUP BY 1, 2) locks (id, kind, held) ON id = d.oid AND kind = known
+  metrics:
+    - datname: { usage: LABEL }
+    - mode: { usage: LABEL }
+    - count: { usage: GAUGE, description: Number of locks }

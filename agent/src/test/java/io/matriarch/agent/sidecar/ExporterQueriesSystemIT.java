@@ -79,6 +79,19 @@ final class ExporterQueriesSystemIT {
         try {
             sql("create role dbuser_monitor login in role pg_monitor password $$%s$$".formatted(PASSWORD));
             sql("create schema \"it's %s\"");
+            sql("create database legacy encoding 'LATIN1' locale 'C' template template0");
+            run(
+                    "psql",
+                    "-h",
+                    sockets(),
+                    "-p",
+                    "5432",
+                    "-d",
+                    "legacy",
+                    "-Xqc",
+                    "create database U&\"caf\\00e9\"",
+                    "-c",
+                    "create role U&\"gar\\00e7on\"");
             start(PROGRAM, 19630, major);
             start(DEBIAN_13 + "/bin/" + PROGRAM, 19631, major);
             serveAllButStatements();
@@ -133,6 +146,9 @@ final class ExporterQueriesSystemIT {
                             "pg_database_size_bytes",
                             "pg_stat_database_checksum_failures",
                             "pg_stat_database_xact_commit",
+                            "pg_stat_database_conflicts_confl_lock",
+                            "pg_stat_activity_max_tx_duration",
+                            "pg_locks_count",
                             "pg_wraparound_xid_age")
                     .doesNotContain("pg_top_statement_load");
         }

@@ -6,10 +6,15 @@ import java.util.Optional;
 /** The newest PostgreSQL and pgBackRest that the tests run. */
 public final class TestedVersions {
 
-    private static final int POSTGRES = 18;
-    private static final BackrestVersion BACKREST = new BackrestVersion(2, 55);
+    public static final int POSTGRES = 18;
+
+    private static final BackrestVersion BACKREST = new BackrestVersion(2, 60);
 
     private TestedVersions() {}
+
+    public static boolean isTested(int postgresMajor) {
+        return postgresMajor <= POSTGRES;
+    }
 
     public static Optional<String> warningOfPostgres(int major) {
         return Optional.of(warning("PostgreSQL " + major, POSTGRES)).filter(_ -> major > POSTGRES);

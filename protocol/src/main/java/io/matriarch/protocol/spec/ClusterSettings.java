@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param namespace prefix of its keys in etcd, with a slash at both ends ({@code pg_namespace})
  * @param port where PostgreSQL listens ({@code pg_port})
  * @param restPort where the agent serves the read-only REST endpoints
- * @param majorVersion PostgreSQL's major version ({@code pg_version}); the newest installed when absent
+ * @param majorVersion PostgreSQL's major version ({@code pg_version}); the newest tested one that is installed when absent
  * @param checksums whether data pages are checksummed ({@code pg_checksum})
  * @param parameters PostgreSQL's settings that differ from ours, by name ({@code pg_parameters})
  * @param etcdEndpoints URLs of the inventory's group {@code etcd}; empty when the orchestrator's own are to be used

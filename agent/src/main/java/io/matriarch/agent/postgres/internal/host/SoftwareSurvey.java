@@ -135,6 +135,10 @@ public final class SoftwareSurvey {
                             .distinct()
                             .toList());
                 }
+                // The driver sends every name as UTF-8, so it cannot reach one that was stored in another encoding.
+                case Sql.Answer.Rejected<List<String>>(var state, var _)
+                when state.equals("3D000") && database.chars().anyMatch(letter -> letter > 127) ->
+                    Optional.of(List.of());
                 case Sql.Answer.Rejected<List<String>> _,
                         Sql.Answer.Unreachable<List<String>> _,
                         Sql.Answer.TimedOut<List<String>> _ -> Optional.empty();

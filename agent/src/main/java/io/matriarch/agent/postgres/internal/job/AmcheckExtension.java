@@ -1,19 +1,19 @@
 package io.matriarch.agent.postgres.internal.job;
 
+import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** The extension amcheck in the databases of the member's own server. */
 record AmcheckExtension(JobHost host, ServerSettings settings) {
 
     private static final Duration ANSWER = Duration.ofSeconds(30);
-
-    /** A connection limit of -2 marks a database whose DROP was interrupted. */
-    static final String DATABASES = "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2";
 
     /**
      * pg_amcheck names the extension's schema, but the types of its arguments do not match exactly. Whoever can create a function there
@@ -31,31 +31,34 @@ record AmcheckExtension(JobHost host, ServerSettings settings) {
                     + " ALTER EXTENSION amcheck SET SCHEMA pg_catalog";
 
     void create() throws IOException {
+        var databases = databases();
         for (var database : missingIn()) {
-            try (var sql = connect(database)) {
-                sql.values(ANSWER, CREATE);
-            }
+            databases.run(database, CREATE);
         }
     }
 
     /** The databases that lack it, or have it in a schema that users can add to. */
-    List<String> missingIn() throws IOException {
-        var missing = new ArrayList<String>();
-        try (var server = host.connect(settings)) {
-            for (var database : server.values(ANSWER, DATABASES)) {
-                try (var sql = connect(database)) {
-                    if (sql.values(ANSWER, IS_SAFE).isEmpty()) {
-                        missing.add(database);
-                    }
-                }
+    List<AllDatabases.Name> missingIn() throws IOException {
+        var databases = databases();
+        var missing = new ArrayList<AllDatabases.Name>();
+        for (var database : databases.names()) {
+            if (databases.run(database, IS_SAFE).isEmpty()) {
+                missing.add(database);
             }
         }
         return missing;
     }
 
-    private Sql connect(String database) {
-        return new Sql(
-                () -> Sql.Target.inside(host.home(), settings, database),
-                host.waiting().ticker());
+    private AllDatabases databases() throws IOException {
+        var version =
+                host.sources().inspection().version().orElseThrow(() -> new IOException("there is no data directory"));
+        var port = settings.cluster().port();
+        return new AllDatabases(
+                Programs.require(host.home(), version),
+                new ProgramRunner(host.account(), host.home().directory()),
+                Objects.requireNonNull(
+                        ServerFiles.socket(host.home().sockets(), port).getParent()),
+                port,
+                ANSWER);
     }
 }

@@ -44,15 +44,18 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
     }
 
     /** Out of any schema in which users could have put functions of the same names. pg_amcheck creates it where it is missing. */
-    private static void moveAmcheck(CopyServer server) throws IOException {
-        try (var main = server.connect("template1", SuperuserSession.CATALOG_ONLY)) {
-            for (var database : main.values(ASSERTION_TIMEOUT, AmcheckExtension.DATABASES)) {
-                try (var sql = server.connect(database, SuperuserSession.CATALOG_ONLY)) {
-                    if (!sql.values(ASSERTION_TIMEOUT, "SELECT 1 FROM pg_extension WHERE extname = 'amcheck'")
-                            .isEmpty()) {
-                        sql.values(ASSERTION_TIMEOUT, AmcheckExtension.CREATE);
-                    }
-                }
+    private void moveAmcheck(CopyServer server) throws IOException {
+        var databases = new AllDatabases(
+                server.programs(),
+                run.directory().commands(Amcheck.NICENESS),
+                Objects.requireNonNull(run.directory().socket().getParent()),
+                JobDirectory.PORT,
+                ASSERTION_TIMEOUT);
+        for (var database : databases.names()) {
+            if (!databases
+                    .run(database, "SELECT 1 FROM pg_extension WHERE extname = 'amcheck'")
+                    .isEmpty()) {
+                databases.run(database, AmcheckExtension.CREATE);
             }
         }
     }

@@ -69,6 +69,8 @@ public final class ParameterCheck {
                     directory.toString(),
                     "-c",
                     "config_file=" + file,
+                    "-c",
+                    "lc_messages=C",
                     "-C",
                     "max_connections");
             return switch (commands.run(words, PATIENCE)) {

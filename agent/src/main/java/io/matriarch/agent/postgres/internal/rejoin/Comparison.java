@@ -137,7 +137,7 @@ public final class Comparison {
         if (theirs.isPresent() && wal.isStopped()) {
             var survey = wal.survey();
             var ours = new Fitness.Past(survey.control().system(), wal.history(), survey.end());
-            if (survey.damage().isEmpty() && Fitness.of(ours, theirs.get()) instanceof Fit.CanStream) {
+            if (survey.isWhole() && Fitness.of(ours, theirs.get()) instanceof Fit.CanStream) {
                 new TornRecord(histories, wal)
                         .passOver(survey, ours.history().current(), theirs.get().history());
             }
@@ -164,7 +164,8 @@ public final class Comparison {
             return new Fit.Untold();
         }
         var fit = unlessForked(Fitness.of(ours, theirs), ours, theirs, history);
-        if (survey.damage().isEmpty()) {
+        // WAL of an unknown format may stream on, but is rewound only if all of it was read.
+        if (survey.isWhole() || (!survey.isKnownFormat() && fit instanceof Fit.CanStream)) {
             tornBefore = Optional.of(Map.entry(leader, theirs))
                     .filter(_ -> fit instanceof Fit.CanStream
                             && !survey.run().end().isAtLeast(survey.run().split()));
@@ -172,7 +173,7 @@ public final class Comparison {
                     ? ifWalIsKept(wal.gap().orElse(ours.end()), leader, theirs, history)
                     : fit;
         }
-        LOG.warn("{}", survey.damage().get());
+        survey.damage().ifPresent(why -> LOG.warn("{}", why));
         if (fit instanceof Fit.CanStream) {
             return survey.wasStandby() && !survey.run().skipsRecords()
                     ? ifWalIsKept(survey.run().end(), leader, theirs, history)

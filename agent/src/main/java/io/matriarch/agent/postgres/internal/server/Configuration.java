@@ -11,6 +11,7 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.internal.defaults.DefaultParameters;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.FixedParameters;
@@ -348,6 +349,11 @@ public record Configuration(
         values.put("log_lock_waits", "on");
         values.put("lc_messages", "C");
         values.put("default_text_search_config", "pg_catalog.english");
+        if (parameters.values().getOrDefault(DefaultParameters.PRELOADED, "").contains("pg_cron")
+                && !parameters.values().containsKey("cron.host")) {
+            // Otherwise each job logs in at localhost, where nothing listens, and without a password.
+            values.put("cron.use_background_workers", "on");
+        }
         values.putAll(parameters.usual());
         inherited.ifPresent(before -> {
             values.keySet().retainAll(FOR_FAILOVER);

@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.TestedVersions;
 import io.matriarch.protocol.internal.WalPosition;
 import io.matriarch.runtime.Deadline;
 import java.io.IOException;
@@ -168,6 +169,11 @@ public final class OwnWal {
         }
     }
 
+    /** Only PostgreSQL itself can say that the WAL of an untested version is damaged. */
+    public boolean isKnownFormat() {
+        return inspection.version().map(TestedVersions::isTested).orElse(true);
+    }
+
     /** The position that it has reported before, if WAL that ends at {@code end} falls short of it. */
     Optional<WalPosition> lost(ControlFile control, Lsn end) {
         return mark.of(control.system()).filter(had -> {
@@ -219,7 +225,13 @@ public final class OwnWal {
         var run = files.read(control, start, new Lsn(Long.MAX_VALUE));
         var last = endOnDisk(WHOLE_SCAN).orElse(run.end()).max(run.end());
         return new WalSurvey(
-                control, Files.exists(data.resolve("backup_label")), start, run, last, lost(control, last));
+                control,
+                Files.exists(data.resolve("backup_label")),
+                start,
+                run,
+                last,
+                lost(control, last),
+                isKnownFormat());
     }
 
     /** The end of the last whole record on disk; looked for once, as long as the server does not run. */

@@ -12,9 +12,16 @@ import java.util.Optional;
  * @param run the readable records from {@code start}, where recovery begins
  * @param last the end of the last whole record, which can lie beyond unreadable ones
  * @param lost the position that the server has reported, if {@code last} falls short of it
+ * @param isKnownFormat false for an untested version of PostgreSQL, whose sound WAL may be unreadable here
  */
 public record WalSurvey(
-        ControlFile control, boolean labeled, Lsn start, WalRecords.Run run, Lsn last, Optional<WalPosition> lost) {
+        ControlFile control,
+        boolean labeled,
+        Lsn start,
+        WalRecords.Run run,
+        Lsn last,
+        Optional<WalPosition> lost,
+        boolean isKnownFormat) {
 
     /** How far its WAL and its data files are known to go. */
     public Lsn end() {
@@ -35,6 +42,15 @@ public record WalSurvey(
 
     /** What is wrong with it, for people. */
     public Optional<String> damage() {
+        return isKnownFormat ? whyUnreadable() : Optional.empty();
+    }
+
+    /** Whether all of it was read. In an unknown format, WAL can be neither that nor damaged. */
+    public boolean isWhole() {
+        return whyUnreadable().isEmpty();
+    }
+
+    private Optional<String> whyUnreadable() {
         if (readable().isEmpty()) {
             return Optional.of("the WAL of its last checkpoint is unreadable at " + run.end());
         }
