@@ -6,6 +6,7 @@ readonly COMMON_OPTIONS=(
     --enable-native-access=ALL-UNNAMED
     --sun-misc-unsafe-memory-access=allow
     -XX:-OmitStackTraceInFastThrow
+    -Duser.language=en -Duser.country=US
     # Avoids CVE-2026-114938 below Java 25.0.5.1. Every JVM of ours has it on any version; see docs/security.md.
     -XX:-UseBASE64Intrinsics
 )

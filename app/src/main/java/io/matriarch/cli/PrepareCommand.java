@@ -36,6 +36,7 @@ import picocli.CommandLine.Parameters;
             "  sudo matriarch prepare inventory.yml --dry-run",
             "  sudo matriarch prepare inventory.yml --ssh-user admin --accept-new-host-keys",
             "  sudo matriarch prepare --patroni http://10.10.10.11:8008",
+            "  sudo matriarch prepare inventory.yml --for-adoption",
             "",
             "Runs on the orchestrator's machine. It checks all hosts before it changes any, can be repeated,"
                     + " and never touches an existing PostgreSQL cluster, or an etcd that it has not set up."
@@ -68,6 +69,11 @@ public final class PrepareCommand implements Subcommand, Callable<Integer> {
             description = "With --patroni: the cluster's name, as for `adopt` (default: Patroni's scope).")
     private @Nullable ClusterName name;
 
+    @Option(
+            names = "--for-adoption",
+            description = "The inventory's servers run already, without Patroni, and `adopt` is to take them over.")
+    private boolean forAdoption;
+
     @Option(names = "--dry-run", description = "Check the hosts and print the steps without running them.")
     private boolean dryRun;
 
@@ -95,7 +101,8 @@ public final class PrepareCommand implements Subcommand, Callable<Integer> {
                             shell::say,
                             WallClock.system(),
                             shell.sleeper()),
-                    removeEtcdMembers);
+                    removeEtcdMembers,
+                    forAdoption);
         } catch (IOException failed) {
             throw CliFailure.failed("cannot use a temporary file: " + failed);
         }
@@ -139,7 +146,11 @@ public final class PrepareCommand implements Subcommand, Callable<Integer> {
                     throw CliFailure.failed("%s, but the hosts are not ready: %s".formatted(done, summary));
                 }
                 yield "the hosts are ready; %s. Next: matriarch %s"
-                        .formatted(done, patroni == null ? "apply " + inventory : "adopt --patroni URL --out FILE");
+                        .formatted(
+                                done,
+                                patroni == null
+                                        ? (forAdoption ? "adopt " : "apply ") + inventory
+                                        : "adopt --patroni URL --out FILE");
             }
         };
     }

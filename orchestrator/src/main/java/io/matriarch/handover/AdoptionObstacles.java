@@ -212,7 +212,10 @@ final class AdoptionObstacles {
         refuseIf(
                 host.patroni().isPresent() != survey.patroni().isPresent(),
                 "Patroni must run on all hosts or on none, as on the primary");
-        host.patroni().ifPresent(patroni -> check(host, patroni, settings));
+        host.patroni().ifPresent(patroni -> check(patroni, settings));
+        refuseIf(
+                host.setting("stats_temp_directory").endsWith(".pg_stat_tmp"),
+                "stats_temp_directory is gone after a boot, or when Patroni stops; reset that parameter first");
         found.subList(before, found.size()).replaceAll(why -> host.address() + ": " + why);
     }
 
@@ -250,7 +253,7 @@ final class AdoptionObstacles {
         refuseIf(limit < needed, "max_replication_slots is %d, and the adoption needs %d".formatted(limit, needed));
     }
 
-    private void check(HostSurvey host, Patroni patroni, ClusterSettings settings) {
+    private void check(Patroni patroni, ClusterSettings settings) {
         found.addAll(patroni.problems());
         refuseIf(
                 patroni.restPort() != spec.settings().restPort(),
@@ -259,8 +262,5 @@ final class AdoptionObstacles {
         refuseIf(
                 patroni.https() != settings.servesHttps(),
                 "health checks would fail: patroni_certfile and patroni_keyfile must be Patroni's restapi.certfile and restapi.keyfile");
-        refuseIf(
-                host.setting("stats_temp_directory").endsWith(".pg_stat_tmp"),
-                "systemd deletes stats_temp_directory when Patroni stops; reset that parameter first");
     }
 }

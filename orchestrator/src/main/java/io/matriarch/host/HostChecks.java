@@ -16,7 +16,6 @@ import io.matriarch.protocol.spec.BackupSpec;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -121,13 +120,14 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
                 .toList();
     }
 
-    /** Without pg_version, a new cluster gets the newest that is installed. */
     private List<Finding> untestedPostgres() {
         return host.spec().instances().stream()
                 .flatMap(instance -> instance
                         .settings()
                         .majorVersion()
-                        .or(() -> facts().postgresVersions().stream().max(Comparator.naturalOrder()))
+                        .or(() -> facts().answer("data-version", layout.home(instance))
+                                .filter(text -> text.matches("\\d{2}"))
+                                .map(Integer::valueOf))
                         .stream())
                 .distinct()
                 .flatMap(major -> TestedVersions.warningOfPostgres(major).stream())
@@ -189,6 +189,13 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
                                 .flatMap(Optional::stream)
                                 .forEach(findings::add));
         return findings.isEmpty() ? List.of(ok("ports", "no conflicts")) : findings;
+    }
+
+    /** Those of {@link #all} that only say that a server runs on an instance's port. */
+    List<Finding> runningServers() {
+        return host.spec().instances().stream()
+                .flatMap(instance -> port(instance.settings().port(), "pg_port", ownUid(instance)).stream())
+                .toList();
     }
 
     /** Once an instance is deployed, its user's listeners are taken to be its own. */

@@ -9,6 +9,7 @@ import io.matriarch.host.internal.survey.Sidecar;
 import io.matriarch.host.internal.survey.Step;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.TestedVersions;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.ssh.AgentUnit.RootFile;
 import java.nio.charset.StandardCharsets;
@@ -45,10 +46,18 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
     Plan maintenance(SurveyedHost host) {
         return host.spec().instances().stream()
                 .filter(_ -> host.facts().hasSystemd())
-                .flatMap(instance -> layout.unit(instance).maintenanceFiles().stream())
-                .filter(file -> !host.facts().answer("checksum", file.path()).equals(Optional.of(sha256(file.text()))))
-                .map(file -> Plan.of(new Step.WriteFile(file, false)))
+                .flatMap(instance -> Stream.concat(
+                        layout.unit(instance).maintenanceFiles().stream(),
+                        new HostTools(layout, instance).files(host.facts()).stream()))
+                .map(file -> write(host, file))
                 .reduce(Plan.NOTHING, Plan::and);
+    }
+
+    /** Nothing if the host has that file. */
+    static Plan write(SurveyedHost host, RootFile file) {
+        return host.facts().answer("checksum", file.path()).equals(Optional.of(sha256(file.text())))
+                ? Plan.NOTHING
+                : Plan.of(new Step.WriteFile(file, false));
     }
 
     private Plan plan(SurveyedHost host, Plan key) {
@@ -66,7 +75,7 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                 .reduce(account.and(key).and(directories(host)), Plan::and);
     }
 
-    /** The version of the cluster's data; else the declared one; else the newest on any of its hosts. */
+    /** The version of the cluster's data; else the declared one; else the newest tested one on any of its hosts. */
     Optional<Integer> version(Instance instance) {
         var cluster = instance.id().cluster();
         return hostsOf(cluster)
@@ -79,6 +88,7 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                 .or(() -> instance.settings().majorVersion())
                 .or(() -> hostsOf(cluster)
                         .flatMap(host -> host.facts().postgresVersions().stream())
+                        .filter(TestedVersions::isTested)
                         .max(Comparator.naturalOrder()));
     }
 
@@ -168,7 +178,8 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                 .virtualAddress()
                 .map(vip -> new VirtualIpRule(layout.user(), instance.id(), vip))
                 .filter(rule -> !facts.has("sudo", rule.example()))
-                .map(rule -> sudo(facts).and(Plan.of(new Step.WriteFile(rule.file(), true))))
+                .map(rule ->
+                        sudo(facts).and(Plan.of(new Step.WriteFile(rule.file(facts.has("host", "sudo-rs")), true))))
                 .orElse(Plan.NOTHING);
     }
 

@@ -78,6 +78,7 @@ record HostProbe(NodeLayout layout, Optional<String> publicKey, InstantSource cl
         }
         // Also where no inventory says that the host is a member.
         questions.add("etcd:");
+        questions.add("checksum:" + HostTools.NEEDRESTART.path());
         if (host.etcd().isPresent()) {
             questions.add("unit:" + EtcdPlanner.UNIT);
             Stream.of(
@@ -98,6 +99,7 @@ record HostProbe(NodeLayout layout, Optional<String> publicKey, InstantSource cl
         layout.directories(instance).forEach(path -> questions.add("directory:" + path));
         questions.add("unit:" + unit.name());
         questions.add("patroni:" + instance.settings().restPort());
+        questions.addAll(new HostTools(layout, instance).questions());
         Stream.concat(unit.files().stream(), unit.maintenanceFiles().stream())
                 .forEach(file -> questions.add("checksum:" + file.path()));
         questions.add("sudo:" + HostPlanner.startCommand(unit.name()));
@@ -107,7 +109,7 @@ record HostProbe(NodeLayout layout, Optional<String> publicKey, InstantSource cl
                 .map(vip -> new VirtualIpRule(layout.user(), instance.id(), vip))
                 .ifPresent(rule -> {
                     questions.add("sudo:" + rule.example());
-                    questions.add("checksum:" + rule.file().path());
+                    questions.add("checksum:" + rule.path());
                 });
         for (var extension : instance.settings().extensions()) {
             questions.add("extension:" + extension);

@@ -62,6 +62,7 @@ public final class Prepare {
 
     private final Request request;
     private final boolean removesEtcdMembers;
+    private final boolean isForAdoption;
     private final Installation installation;
     private final Topology declared;
     private final Topology topology;
@@ -105,7 +106,13 @@ public final class Prepare {
     /** Text for one of the orchestrator's own files, which it either replaces or is appended to. */
     private record LocalStep(String description, Path file, Secret text, boolean replaces) {}
 
-    private Prepare(Request request, boolean removesEtcdMembers, Installation installation, HostKeyTrust trust) {
+    private Prepare(
+            Request request,
+            boolean removesEtcdMembers,
+            boolean isForAdoption,
+            Installation installation,
+            HostKeyTrust trust) {
+        this.isForAdoption = isForAdoption;
         this.removesEtcdMembers = removesEtcdMembers;
         this.request = request;
         this.installation = installation;
@@ -120,6 +127,12 @@ public final class Prepare {
 
     /** @param removesEtcdMembers whether to remove the members that are not in the group {@code etcd} */
     public static Result run(Request request, boolean removesEtcdMembers) throws IOException, InterruptedException {
+        return run(request, removesEtcdMembers, false);
+    }
+
+    /** @param isForAdoption whether servers are expected on the declared ports */
+    public static Result run(Request request, boolean removesEtcdMembers, boolean isForAdoption)
+            throws IOException, InterruptedException {
         var options = request.options();
         var findings = new ArrayList<Finding>();
         var installation = Installation.load(options.config(), options.environment(), findings);
@@ -129,7 +142,7 @@ public final class Prepare {
         var logins = new Logins(
                 installation.get().ssh(), options, Account.invoking(options.environment()), new ConcurrentHashMap<>());
         try (var trust = new HostKeyTrust(logins, request.acceptNewHostKeys())) {
-            return new Prepare(request, removesEtcdMembers, installation.get(), trust).run();
+            return new Prepare(request, removesEtcdMembers, isForAdoption, installation.get(), trust).run();
         }
     }
 
@@ -166,6 +179,11 @@ public final class Prepare {
         var members = etcd.map(found -> planMembers(found, hosts)).orElse(EtcdMembership.Changes.NONE);
         findings.addAll(members.findings());
         var plans = plan(publicKey, hosts, answering, members);
+        var expected = hosts.stream()
+                .filter(_ -> isForAdoption)
+                .flatMap(host -> new HostChecks(installation.layout(), host).runningServers().stream())
+                .toList();
+        findings.removeAll(expected);
         var certificates = planCertificates(plans, answering, members);
         var local = localSteps(newKeys, certificates.clients());
         var starts = plans.stream().map(host -> host.steps(true)).toList();
@@ -222,6 +240,7 @@ public final class Prepare {
         }
         request.progress().accept("checking the result");
         findings.addAll(new Doctor(installation, request.options(), request.clock()).etcdAndHosts(topology, Map.of()));
+        findings.removeAll(expected);
         return result(Stage.APPLIED, count);
     }
 

@@ -41,6 +41,9 @@ record PreparePlan(SurveyedHost host, Plan plan) {
                                         ? EtcdPlanner.install(host, Plan.NOTHING)
                                         : etcd.plan(host));
                     }
+                    if (!host.spec().runsPostgres() && !plan.steps().isEmpty()) {
+                        plan = plan.and(HostPlanner.write(host, HostTools.NEEDRESTART));
+                    }
                     var findings = new ArrayList<>(new HostChecks(layout, host).all());
                     if (!plan.packages().isEmpty() && !host.facts().has("program", "apt-get")) {
                         var distribution = Distribution.of(host.facts());

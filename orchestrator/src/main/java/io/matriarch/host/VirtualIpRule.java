@@ -8,8 +8,15 @@ import java.util.Locale;
 /** The sudo rule for the commands with which an agent moves a virtual IP. A rule for all of {@code ip} would grant a root shell. */
 record VirtualIpRule(String user, InstanceId instance, VirtualAddressSpec vip) {
 
-    /** The address is refreshed three times a second. By default sudo logs three lines each time, and on Debian it waits for DNS. */
-    RootFile file() {
+    String path() {
+        return "/etc/sudoers.d/matriarch-vip-" + instance.value();
+    }
+
+    /**
+     * The address is refreshed three times a second. By default sudo logs three lines each time, and on Debian it waits for DNS.
+     * sudo-rs refuses the settings against that log, and allows {@code *} only as the last argument.
+     */
+    RootFile file(boolean isSudoRs) {
         var address = vip.address().value().replace(":", "\\:");
         var prefixed = vip.withPrefix().replace(":", "\\:");
         var refresh =
@@ -19,14 +26,13 @@ record VirtualIpRule(String user, InstanceId instance, VirtualAddressSpec vip) {
                 "/usr/sbin/ip -o address show *",
                 refresh,
                 "/usr/sbin/ip address del %s dev *".formatted(prefixed),
-                "/usr/bin/arping -U -c 2 -w 2 -I * " + address);
-        return new RootFile("/etc/sudoers.d/matriarch-vip-" + instance.value(), "440", """
-            Cmnd_Alias %2$s = /usr/sbin/ip address replace %3$s dev *
-            Defaults!%2$s !syslog, !pam_session
-            Defaults:%1$s !fqdn
-            %1$s ALL=(root) NOPASSWD: %4$s
-            """.formatted(
-                        user, refresh, prefixed, commands));
+                "/usr/bin/arping -U -c 2 -w 2 -I *" + (isSudoRs ? "" : " " + address));
+        var quiet = isSudoRs ? "" : "Defaults!%s !syslog, !pam_session\n".formatted(refresh);
+        return new RootFile(path(), "440", """
+                Cmnd_Alias %2$s = /usr/sbin/ip address replace %3$s dev *
+                %5$sDefaults:%1$s !fqdn
+                %1$s ALL=(root) NOPASSWD: %4$s
+                """.formatted(user, refresh, prefixed, commands, quiet));
     }
 
     /** One of the commands, to ask sudo whether it is allowed by this or any other rule. */

@@ -153,7 +153,8 @@ final class SshSession implements AutoCloseable {
         var switching =
                 "cd / && if command -v sudo >/dev/null; then exec sudo -n -H -u \"$0\" -- \"$@\"; else exec runuser -u \"$0\" -- \"$@\"; fi";
         var prefix = isAdminLogin() ? Stream.of("sh", "-c", switching, settings.user()) : Stream.<String>empty();
-        return Stream.concat(prefix, words.stream()).map(SshSession::quoted).collect(Collectors.joining(" "));
+        return OutputStart.marking(
+                Stream.concat(prefix, words.stream()).map(SshSession::quoted).collect(Collectors.joining(" ")));
     }
 
     SshRoute route() {
@@ -231,7 +232,7 @@ final class SshSession implements AutoCloseable {
                         stdin.flush(); // See upload.
                     }
                 }
-                var stdout = text(running.getInputStream());
+                var stdout = OutputStart.after(text(running.getInputStream()));
                 var stderr = text(running.getErrorStream());
                 running.join();
                 return new Answer(Optional.ofNullable(running.getExitStatus()), stdout, stderr);
@@ -300,6 +301,7 @@ final class SshSession implements AutoCloseable {
     Opening openRelay(List<String> relay) throws SshFailure {
         return within(settings.callPatience(), "starting the relay on " + route.endpoint(), () -> {
             var running = client.startSession().exec(command(relay));
+            OutputStart.skip(running.getInputStream());
             if (running.getInputStream().read() == '\n') {
                 return new Opening.Opened(running);
             }

@@ -2,6 +2,9 @@
 # Answers are lines "key value" on stdout; what people shall read of an error goes to stderr.
 set -u
 umask 077
+# The output of programs is read here and by the agent, which inherits this.
+export LC_ALL=C.UTF-8
+unset LANGUAGE
 home=$1
 shift
 agent=$home/agent

@@ -204,7 +204,7 @@ software() {
     end=$(($(date +%s) + 20))
     log_in
     echo "select 'primary' where not pg_is_in_recovery()" | sql || exit 1
-    names=$(sql -c "select regexp_replace(encode(convert_to(datname, getdatabaseencoding()), 'hex'), '..', '%\\&', 'g') from ($1) d" </dev/null) || exit 1
+    names=$(PGCLIENTENCODING=SQL_ASCII sql -c "select regexp_replace(encode(namesend(datname), 'hex'), '..', '%\\&', 'g') from ($1) d" </dev/null) || exit 1
     for name in $names; do
         [ "$(date +%s)" -lt "$end" ] || { echo "unanswered $name" && return; }
         printf '%s\n' "set role none; set jit = off; set statement_timeout = '${within}s';" "$2" '\gexec' |
@@ -373,9 +373,9 @@ restore() {
     if [ ! -e "$adopted/replication.conf" ]; then
         current=$data/postgresql.conf
         [ -e "$current" ] || current=$config_file
-        { grep -E "$REPLICATION" "$current" || true; } | replace_file "$adopted/replication.conf" || exit 1
+        { grep -aE "$REPLICATION" "$current" || true; } | replace_file "$adopted/replication.conf" || exit 1
     fi
-    { grep -vE "$REPLICATION" "$adopted/original/postgresql.conf"; cat "$adopted/replication.conf"; } |
+    { grep -avE "$REPLICATION" "$adopted/original/postgresql.conf"; cat "$adopted/replication.conf"; } |
         replace_file "$config_file" "$(stat -c %a "$adopted/original/postgresql.conf")" || exit 1
     if [ ! "$config_file" -ef "$data/postgresql.conf" ]; then
         # A server that the agent has started reads this one.

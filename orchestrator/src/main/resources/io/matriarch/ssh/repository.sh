@@ -86,7 +86,10 @@ for command in backup archive-push; do
 done
 
 if [ "$remote" ] && [ "$mode" = write ]; then
-    echo probe | backrest repo-put "matriarch-probe-${home##*/}" || fail $?
+    echo probe | backrest repo-put "matriarch-probe-${home##*/}"
+    code=$?
+    # 48 is an unknown command: from 2.60 on, pgBackRest writes nothing without a server.
+    case $code in 0 | 48) ;; *) fail $code ;; esac
     backrest repo-rm "matriarch-probe-${home##*/}"
 fi
 exit 0

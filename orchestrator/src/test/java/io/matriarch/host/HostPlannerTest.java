@@ -65,6 +65,15 @@ final class HostPlannerTest {
     }
 
     @Test
+    void neverChoosesAnUntestedVersion() {
+        var installed = "postgresql|19|/usr/lib/postgresql/19/bin";
+
+        assertThat(plan(bare(declared().getFirst(), installed)).packages()).contains("postgresql");
+        assertThat(plan(bare(declared("pg_version: 19").getFirst(), installed)).packages())
+                .noneMatch(name -> name.startsWith("postgresql"));
+    }
+
+    @Test
     void prefersTheVersionOfExistingDataToTheDeclaredOne() {
         var hosts = declared("pg_version: 17");
 

@@ -1,5 +1,6 @@
 package io.matriarch.host.internal.survey;
 
+import io.matriarch.protocol.internal.TestedVersions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +10,8 @@ import java.util.Objects;
 public final class Resources {
 
     public static final String PROBE = read("probe.sh");
-    public static final String CHANGE = read("change.sh");
+    public static final String CHANGE =
+            read("change.sh").replace("@NEWEST_POSTGRES@", String.valueOf(TestedVersions.POSTGRES));
     public static final String WRITE_SECRET = read("write-secret.sh");
     public static final String ETCD_CERTIFICATES = read("etcd-certificates.sh");
     public static final String ETCD_UNIT = read("matriarch-etcd.service");

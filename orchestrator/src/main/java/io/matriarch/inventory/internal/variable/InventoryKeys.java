@@ -81,7 +81,11 @@ public final class InventoryKeys {
             TypedReader::port,
             DEFAULTS.restPort());
     public static final Scalar<Optional<Integer>> VERSION = declare(
-            key("pg_version", SAME_ON_ALL_HOSTS, "", "PostgreSQL's major version; by default the newest installed.")
+            key(
+                            "pg_version",
+                            SAME_ON_ALL_HOSTS,
+                            "",
+                            "PostgreSQL's major version; by default the newest tested one that is installed.")
                     .shownAs(settings ->
                             settings.majorVersion().map(String::valueOf).orElse("the newest installed")),
             optional(ValueParsers::version),

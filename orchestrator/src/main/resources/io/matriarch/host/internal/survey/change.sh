@@ -3,6 +3,7 @@
 set -eu
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
 export LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+unset LANGUAGE
 umask 022
 cd /
 
@@ -27,6 +28,14 @@ check_packages() {
     apt_install -o "Dir::State::Lists=$work/lists" "$@" >>"$work/log" 2>&1 || apt_failed "$work/log"
 }
 
+# The package "postgresql" can depend on an untested version, and lets apt autoremove take that once it has moved on.
+newest_tested_postgresql() {
+    for major in $(seq @NEWEST_POSTGRES@ -1 14); do
+        if apt-cache policy "^postgresql-$major\$" | grep -q 'Candidate: [0-9]'; then echo "postgresql-$major" && return; fi
+    done
+    refuse "apt offers no PostgreSQL from 14 to @NEWEST_POSTGRES@; set pg_version to install another"
+}
+
 # The masks come first: Debian starts a service when it installs it.
 install_packages() { # "UNIT..." PACKAGE...
     if has_systemd; then
@@ -42,6 +51,11 @@ install_packages() { # "UNIT..." PACKAGE...
     log=/var/log/matriarch-prepare.log
     # An unrelated source may fail to update; the installation shows whether that matters.
     apt_get update >"$log" 2>&1 || true
+    for package in "$@"; do
+        shift
+        [ "$package" != postgresql ] || package=$(newest_tested_postgresql)
+        set -- "$@" "$package"
+    done
     apt_install "$@" >>"$log" 2>&1 || apt_failed "$log"
 }
 

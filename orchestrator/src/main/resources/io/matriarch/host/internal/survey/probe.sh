@@ -105,15 +105,29 @@ may_sudo() {
     if is_root; then sudo -n -l -U "$user" $1; else sudo -n -l $1; fi >/dev/null 2>&1 && say sudo "$1"
 }
 
+listener_of() { ss -Hltnp "sport = :$1" 2>/dev/null | sed -n 's/.*pid=\([0-9]*\).*/\1/p' | head -n 1; }
+unit_of() { sed -n 's|.*/\([^/]*\.service\)$|\1|p' "/proc/${1:-0}/cgroup" 2>/dev/null | head -n 1; }
+
 # The unit of the Patroni that listens on that port.
 patroni() {
-    pid=$(ss -Hltnp "sport = :$1" 2>/dev/null | sed -n 's/.*pid=\([0-9]*\).*/\1/p' | head -n 1)
+    pid=$(listener_of "$1")
     tr '\0' '\n' 2>/dev/null <"/proc/${pid:-0}/cmdline" | head -n 3 | grep -qE '(^|/)patroni(\.py)?$' || return 0
-    unit=$(sed -n 's|.*/\([^/]*\.service\)$|\1|p' "/proc/$pid/cgroup" | head -n 1)
+    unit=$(unit_of "$pid")
     case $unit in *patroni*) ;; *) [ "$(systemctl show -p MainPID "$unit" 2>/dev/null)" = "MainPID=$pid" ] || unit=none ;; esac
     say patroni "$1" "$unit"
     for verb in disable enable; do as_user sudo -n -l /usr/bin/systemctl $verb --now "$unit" >/dev/null || return 0; done
     say patroni-sudo "$1"
+}
+
+# The unit of Patroni or of a Debian cluster, and the checksum of our drop-in for it.
+former_unit() { # the port of a process in it, or the directory of an instance that was adopted from it
+    case $1 in
+        /*) unit=$(unprivileged sed -n '2{/^[A-Za-z0-9_.@-]*patroni[A-Za-z0-9_.@-]*\.service$/p}' "$1/adopted/patroni.running") ;;
+        *) unit=$(unit_of "$(listener_of "$1")") ;;
+    esac
+    case $unit in matriarch-*) return 0 ;; *patroni* | postgresql@*) ;; *) return 0 ;; esac
+    say former-unit "$1" "$unit"
+    checksum "/etc/systemd/system/$unit.d/matriarch.conf"
 }
 
 listeners() {
@@ -160,6 +174,7 @@ say host distribution "$(sed -n 's/^ID\(_LIKE\)\{0,1\}=//p' /etc/os-release 2>/d
 if libc=$(getconf GNU_LIBC_VERSION 2>/dev/null); then say host libc "$libc"; fi
 if grep -qsx 1 /sys/fs/selinux/enforce; then say host selinux; fi
 if [ -d /run/systemd/system ]; then say host systemd; fi
+if sudo --version 2>&1 | grep -q '^sudo-rs'; then say host sudo-rs; fi
 account
 listeners
 for question in "$@"; do
@@ -181,6 +196,7 @@ for question in "$@"; do
         sudo) may_sudo "$subject" ;;
         etcd) etcd_facts ;;
         patroni) patroni "$subject" ;;
+        former-unit) former_unit "$subject" ;;
     esac
 done
 exit 0
