@@ -138,10 +138,10 @@ def main() -> int:
         if (is_named and (is_due or not options.failed)) if options.steps else is_due:
             verdicts.append(file, run(step, commits.head, options.results))
     table, is_clean = {step: standing(step) for step in steps}, history.is_clean()
-    qualified = is_clean and all(each.result == PASSED for each in table.values())
+    qualified = is_clean and all(each.result == PASSED for step, each in table.items() if step.blocks)
     reminders = verdicts.reminders(table, commits, verdicts.load(file))
     if options.output == "json":
-        rows = [{**asdict(each), "tier": step.tier} for step, each in table.items()]
+        rows = [{**asdict(each), "tier": step.tier, "blocks": step.blocks} for step, each in table.items()]
         print(json.dumps({"sources": commits.head, "qualified": qualified, "steps": rows, "reminders": reminders}))
     else:
         print(verdicts.render(table), *reminders, sep="\n")

@@ -10,6 +10,7 @@ LONG_TESTS = ("*SystemIT", "InstallationIT", "LiveIT")
 IN_CI = "ClusterLifeSystemIT"
 UPGRADE = "UpgradeSystemIT"
 ON_DEBIAN_13 = ("GettingStartedSystemIT", "PackageSystemIT")
+ON_DEBIAN_UNSTABLE = "NewestProgramsSystemIT"
 EVERYTHING = "*"
 FAILOVER = "failover lease sync deadman watchdog.c fence leading rejoin"
 
@@ -43,6 +44,7 @@ class Step:
     has_reports: bool = False
     may_skip: int = 0
     is_timed: bool = True
+    blocks: bool = True
 
     @property
     def tier(self) -> int:
@@ -65,7 +67,7 @@ def long_tests() -> list[str]:
 def system_step(test: str) -> Step:
     feature = f"{FIRST_TIER_TESTS[test]} {test}.java" if test in FIRST_TIER_TESTS else ""
     selected = f"{test}#fromEarlierReleases" if test == UPGRADE else test
-    return Step(f"system:{test}", f"./dev system {selected}", feature, True)
+    return Step(f"system:{test}", f"./dev system {selected}", feature, True, blocks=test != ON_DEBIAN_UNSTABLE)
 
 
 def matrix_step(version: int) -> Step:
@@ -79,6 +81,7 @@ def all_steps(results: Path) -> list[Step]:
     # The variable alone affects only the tests that boot hosts under systemd.
     in_debian_13 = f"{debian_13} scripts/test-hosts exec"
     seeds = f"env PYTHONPATH=scripts /usr/bin/python3 -B -m checks.seeds {shlex.quote(str(results / 'seeds'))}"
+    dockerfile = """eval "$(sed -n 's/^RUN //p' Dockerfile)"; ./matriarch demo --once"""
     upgrade = f"protocol persistence ssh node deadman watchdog.c {UPGRADE}.java"
     steps = [
         Step("ci", "env CI=1 .ci/run", EVERYTHING),
@@ -93,7 +96,7 @@ def all_steps(results: Path) -> list[Step]:
         Step("soak", "./dev soak --minutes 2 --faults 2 --scale 5", f"agent cluster soak {FAILOVER}"),
         Step("stores", "./dev stores", has_reports=True),
         Step("years", "bench/years --runs 1"),
-        Step("debian13:demo", f"{in_debian_13} ./matriarch demo --once"),
+        Step("debian13:demo", f"{in_debian_13} sh -ec {shlex.quote(dockerfile)}"),
         *(Step(f"debian13:{test}", f"{debian_13} ./dev system {test}", has_reports=True) for test in ON_DEBIAN_13),
         Step("debian13:TwoInstallationsSystemIT", f"{in_debian_13} ./dev system TwoInstallationsSystemIT", "", True),
     ]

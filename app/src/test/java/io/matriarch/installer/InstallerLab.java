@@ -32,12 +32,21 @@ final class InstallerLab implements AutoCloseable {
     private static final List<Integer> ALL = List.of(1, 2, 3, 4, 5);
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
-    final TestHosts hosts = TestHosts.bootDebian13("installers", SUBNET, 11, ALL.size());
+    final TestHosts hosts;
 
     private final List<Process> processes = new ArrayList<>();
     private Path directory = Path.of("");
     private String installer = "";
     private String server = "";
+
+    InstallerLab() {
+        this(TestHosts.bootDebian13("installers", SUBNET, 11, ALL.size()));
+    }
+
+    /** Only the orchestrator and the clients are of use then. */
+    InstallerLab(TestHosts hosts) {
+        this.hosts = hosts;
+    }
 
     void installPackages() {
         onEach(ALL, host -> {
@@ -53,7 +62,7 @@ final class InstallerLab implements AutoCloseable {
     /** Replaces whatever the hosts have. Host 1 is the primary. */
     void install(String kind, boolean synchronous) throws IOException {
         processes.forEach(Process::destroyForcibly);
-        directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), kind);
+        configureOrchestrator(kind);
         installer = "SYNCHRONOUS=%s bash /root/install.sh %s %s".formatted(synchronous, kind, SUBNET);
         onEach(ALL, host -> {
             hosts.start(host);
@@ -62,6 +71,11 @@ final class InstallerLab implements AutoCloseable {
         onEach(MEMBERS, host -> step(host, "start_etcd"));
         step(1, (kind.equals("pigsty") ? "etcd_users " : "") + "member contents");
         onEach(MEMBERS, host -> step(host, host == 1 ? "access" : "member access"));
+    }
+
+    /** In a new directory with that prefix. */
+    void configureOrchestrator(String kind) throws IOException {
+        directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), kind);
         server = "127.0.0.1:" + freePort();
         call(List.of("ssh-keygen", "-t", "ed25519", "-N", "", "-f", "key")).orThrow();
         Files.createFile(file("known_hosts"));
@@ -170,7 +184,11 @@ final class InstallerLab implements AutoCloseable {
     }
 
     void saveLogs() throws IOException {
-        for (var host : ALL) {
+        saveLogs(ALL);
+    }
+
+    void saveLogs(List<Integer> numbers) throws IOException {
+        for (var host : numbers) {
             Files.writeString(
                     file("host-%d.log".formatted(host)),
                     hosts.run(
@@ -194,7 +212,7 @@ final class InstallerLab implements AutoCloseable {
                 .toList();
     }
 
-    private static void onEach(List<Integer> numbers, Consumer<Integer> work) {
+    static void onEach(List<Integer> numbers, Consumer<Integer> work) {
         numbers.stream()
                 .map(host -> CompletableFuture.runAsync(() -> work.accept(host), Thread::startVirtualThread))
                 .toList()

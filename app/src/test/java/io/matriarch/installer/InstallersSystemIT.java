@@ -189,6 +189,7 @@ final class InstallersSystemIT {
         assertThat(lab.ask(1, CATALOG)).isNotEmpty().isEqualTo(catalog);
         assertThat(lab.matriarch("apply", "cluster.yml", "--dry-run").orThrow()).doesNotContain("change ", "repair");
         assertThat(lab.read("server.log")).doesNotContain("-secret");
+        PlatformLab.survivesTheHostsTools(lab, 1, "patroni");
     }
 
     /** Returns the new primary, once the old one has booted without Patroni and streams. */

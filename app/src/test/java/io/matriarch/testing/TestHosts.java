@@ -57,6 +57,11 @@ public final class TestHosts implements AutoCloseable {
         return boot(new TestHosts(name, Map.of("TEST_HOSTS_DEBIAN", "13")), subnet, first, count);
     }
 
+    /** The same with Debian unstable. */
+    public static TestHosts bootUnstable(String name, String subnet, int first, int count) {
+        return boot(new TestHosts(name, Map.of("TEST_HOSTS_DEBIAN", "unstable")), subnet, first, count);
+    }
+
     private static TestHosts boot(TestHosts hosts, String subnet, int first, int count) {
         hosts.close();
         hosts.call("up", String.valueOf(count), "--subnet", subnet, "--first", String.valueOf(first));
