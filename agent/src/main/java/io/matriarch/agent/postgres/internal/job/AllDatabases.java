@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
+import java.util.TreeMap;
 
 /** Runs statements on the catalog of each database that pg_amcheck visits. It uses psql, because the JDBC driver can send only names in UTF-8. */
 record AllDatabases(Programs programs, ProgramRunner commands, Path sockets, int port, Duration patience) {
@@ -61,7 +61,10 @@ record AllDatabases(Programs programs, ProgramRunner commands, Path sockets, int
                 "--dbname=postgresql:///" + path,
                 "--command=" + statements,
                 "--command=\\echo " + END);
-        var environment = Map.of("PGOPTIONS", options, "PGCLIENTENCODING", "SQL_ASCII", "PGAPPNAME", "matriarch");
+        var environment = new TreeMap<String, String>();
+        environment.put("PGOPTIONS", options);
+        environment.put("PGCLIENTENCODING", "SQL_ASCII");
+        environment.put("PGAPPNAME", "matriarch");
         var exited = Amcheck.exitOf(commands.run(words, environment, patience, _ -> {}));
         var output = exited.output().strip();
         if (!exited.succeeded() || !output.endsWith(END)) {
