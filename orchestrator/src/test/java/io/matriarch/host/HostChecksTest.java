@@ -151,7 +151,8 @@ final class HostChecksTest {
         assertThat(problems(ready(HOST, "postgresql|19|/usr/lib/postgresql/19/bin")))
                 .as("it is not chosen")
                 .isEmpty();
-        assertThat(problems(ready(HOST, "data-version|/var/lib/matriarch/pg-1|19")))
+        assertThat(problems(ready(
+                        HOST, "postgresql|19|/usr/lib/postgresql/19/bin", "data-version|/var/lib/matriarch/pg-1|19")))
                 .singleElement()
                 .asString()
                 .startsWith("WARNING postgresql: PostgreSQL 19 is newer than 18");

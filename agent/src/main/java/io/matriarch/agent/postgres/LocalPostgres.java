@@ -11,6 +11,7 @@ import io.matriarch.agent.postgres.internal.rejoin.WalArchive;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
 import io.matriarch.agent.postgres.internal.server.Durations;
+import io.matriarch.agent.postgres.internal.server.LogCollector;
 import io.matriarch.agent.postgres.internal.server.Postmaster;
 import io.matriarch.agent.postgres.internal.server.RecoveryProgress;
 import io.matriarch.agent.postgres.internal.server.ReplayBlockers;
@@ -169,7 +170,7 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     public LogCollector logCollector() {
-        return new LogCollector(server);
+        return new LogCollector(home, () -> server.settings, server::newConnection);
     }
 
     List<String> checkCatalog() {

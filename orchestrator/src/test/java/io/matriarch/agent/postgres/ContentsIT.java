@@ -11,6 +11,7 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -63,10 +64,13 @@ class ContentsIT {
                     assertThat(shortfalls(leader))
                             .containsExactly(
                                     new Shortfall(
-                                            "role app: ERROR: SET FALSE of team requires PostgreSQL 16 or later", true),
+                                            "role app: ERROR: SET FALSE of team requires PostgreSQL 16 or later",
+                                            true,
+                                            Optional.of("role app")),
                                     new Shortfall(
                                             "role app: ERROR: INHERIT FALSE of team requires PostgreSQL 16 or later",
-                                            true));
+                                            true,
+                                            Optional.of("role app")));
                 }
             }
         }
