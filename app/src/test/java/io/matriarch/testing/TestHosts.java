@@ -111,6 +111,11 @@ public final class TestHosts implements AutoCloseable {
         call("reboot", String.valueOf(host));
     }
 
+    /** Shuts a host down and returns when it is off. */
+    public void stop(int host) {
+        call("stop", String.valueOf(host));
+    }
+
     /** Kills every process of a host at once. */
     public void crash(int host) {
         call("crash", String.valueOf(host));

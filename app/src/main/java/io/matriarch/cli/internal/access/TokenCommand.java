@@ -80,7 +80,7 @@ public final class TokenCommand extends CommandGroup {
                 "",
                 "Roles:",
                 "  viewer    reads state, events, metrics and the audit log",
-                "  operator  also switchover, failover, pause, resume, restart, reinit, backup",
+                "  operator  also switchover, failover, pause, resume, restart, reinit, backup, check, drill",
                 "  admin     everything",
                 "",
                 "Text output has the token alone on stdout. JSON output is {name, role, clusters, expires, token, ...}."
