@@ -1,6 +1,6 @@
 package io.matriarch.agent.logs;
 
-import io.matriarch.agent.postgres.internal.server.LogCollector;
+import io.matriarch.agent.postgres.internal.disk.LogCollector;
 import io.matriarch.runtime.Pause;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

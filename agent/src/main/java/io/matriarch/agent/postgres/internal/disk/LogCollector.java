@@ -1,8 +1,10 @@
-package io.matriarch.agent.postgres.internal.server;
+package io.matriarch.agent.postgres.internal.disk;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerLog;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
+import io.matriarch.agent.postgres.internal.server.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
