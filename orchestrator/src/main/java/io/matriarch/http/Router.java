@@ -79,8 +79,12 @@ final class Router {
                         header -> header.timeoutAccess().updateHandler(late -> problem(late, new TimeoutException())));
         var found = find(request);
         var open = found.filter(it -> it.route().role().isEmpty()).isPresent();
-        var response = guard.admit(request, open)
-                .handle((login, failure) -> {
+        var admitted = guard.admit(request, open);
+        // Registered first, because the command can begin on this thread.
+        var ticket = new Object();
+        var answered = new CompletableFuture<HttpResponse>();
+        running.put(ticket, answered);
+        var response = admitted.handle((login, failure) -> {
                     if (failure != null) {
                         return refuse(request, withoutCaller(request, failure)).thenApply(Router::closing);
                     }
@@ -91,9 +95,10 @@ final class Router {
                 .thenCompose(stage -> stage)
                 .exceptionally(failure -> problem(request, unwrapped(failure)))
                 .thenApply(Router::withHeadersOfItsStatus);
-        var ticket = new Object();
-        running.put(ticket, response.toCompletableFuture());
-        return response.whenComplete((_, _) -> running.remove(ticket));
+        return response.whenComplete((answer, _) -> {
+            running.remove(ticket);
+            answered.complete(answer);
+        });
     }
 
     private Throwable withoutCaller(HttpRequest request, Throwable failure) {
