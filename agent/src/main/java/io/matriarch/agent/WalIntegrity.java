@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.TestedVersions;
 import io.matriarch.protocol.internal.WalDamage;
 import java.time.Duration;
 import java.util.List;
@@ -220,7 +221,9 @@ record WalIntegrity(
         if (!server.isDown() || server.data().isEmpty()) {
             return Optional.empty();
         }
-        if (server.endSought() && server.endOfWal().isEmpty()) {
+        if (server.endSought()
+                && server.endOfWal().isEmpty()
+                && TestedVersions.isTested(server.data().orElseThrow().version())) {
             return Optional.of("the end of its WAL is missing or unreadable");
         }
         return server.seen()

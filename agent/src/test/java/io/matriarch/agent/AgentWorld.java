@@ -232,6 +232,8 @@ final class AgentWorld {
 
     // What tests say
 
+    boolean endIsReadable = true;
+
     static DataDirectory.Present directory(boolean standby, boolean clean) {
         return new DataDirectory.Present(SYSTEM, new Timeline(1), new Timeline(1), standby, clean, new Lsn(900), 15);
     }
@@ -647,7 +649,9 @@ final class AgentWorld {
             }
             case ServerWork.FindEndOfWal _ -> {
                 return new WorkResult.EndOfWal(
-                        disk instanceof DataDirectory.Present ? Optional.of(position) : Optional.empty());
+                        disk instanceof DataDirectory.Present && endIsReadable
+                                ? Optional.of(position)
+                                : Optional.empty());
             }
             case ServerWork.AwaitReplay _ -> {
                 return new WorkResult.Replayed(

@@ -6,6 +6,7 @@ import static io.matriarch.agent.AgentWorld.lead;
 import static io.matriarch.agent.AgentWorld.leadNotBefore;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.protocol.agent.Assignment;
@@ -260,5 +261,19 @@ class StorageGuardsTest {
                 .contains("Follow")
                 .doesNotContain("Rewind", "Clone");
         assertThat(storage(world).kept()).isEmpty();
+    }
+
+    @Test
+    void anEndOfWalThatIsNotFoundIsDamageOnlyInATestedVersion() {
+        assertThat(damageWithoutAnEndOfWal(18)).isPresent();
+        assertThat(damageWithoutAnEndOfWal(99)).isEmpty();
+    }
+
+    private static Optional<WalDamage> damageWithoutAnEndOfWal(int version) {
+        var world = new AgentWorld()
+                .stopped(new DataDirectory.Present(
+                        AgentWorld.SYSTEM, new Timeline(1), new Timeline(1), false, false, new Lsn(900), version));
+        world.endIsReadable = false;
+        return storage(world.runs(Duration.ofSeconds(5))).damage();
     }
 }

@@ -68,6 +68,7 @@ final class UsualHostsSystemIT {
                                     .formatted(SUBNET)))
                     .contains("\npg_up 1", "datname=\"caf\\\\351\"", "rolname=\"gar\\\\347on\"");
             hosts.succeeds("check pg-test pg-test-2 --timeout=2m");
+            aFailingRecoveryIsRecognized(hosts);
             PlatformLab.survivesTheHostsTools(lab, 1, "");
             hosts.rebootPrimary();
             hosts.failOver(ALL_HOSTS);
@@ -75,6 +76,18 @@ final class UsualHostsSystemIT {
             hosts.restore();
             extensionsWork(hosts);
         }
+    }
+
+    private static void aFailingRecoveryIsRecognized(PlatformLab hosts) {
+        var path = hosts.ask(1, "create table unreadable as select 1 as n; select pg_relation_filepath('unreadable')");
+        hosts.lab.await(() -> hosts.ask(3, "select n from unreadable").equals("1"));
+        var file = "/var/lib/matriarch/pg-test-3/data/" + path;
+        hosts.lab.run(3, "chmod 0 %s; pkill -QUIT -o -x postgres".formatted(file));
+        hosts.ask(1, "insert into unreadable values (2)");
+        hosts.lab.await(() -> hosts.succeeds("list pg-test")
+                .matches("(?s).*(recovery keeps failing; PostgreSQL: FATAL: could not open file|cloning).*"));
+        hosts.lab.run(3, "chmod 600 %s || true".formatted(file));
+        hosts.awaitStandbys();
     }
 
     private static void badInventoriesAreRefused(PlatformLab hosts) throws IOException {

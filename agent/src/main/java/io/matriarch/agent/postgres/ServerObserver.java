@@ -26,6 +26,8 @@ final class ServerObserver implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerObserver.class);
 
+    private static final Duration SOON = Duration.ofMinutes(5);
+
     private final ManagedServer server;
     private final Declarations declarations;
     private final OwnWal wal;
@@ -39,6 +41,7 @@ final class ServerObserver implements AutoCloseable {
     private volatile boolean answered;
     private volatile boolean endedOnPurpose;
     private volatile Deadline quarantineDue;
+    private volatile Deadline startedRecently;
 
     ServerObserver(
             ManagedServer server,
@@ -58,6 +61,7 @@ final class ServerObserver implements AutoCloseable {
         observing = server.newConnection();
         installed = new InstalledVersion(server::programs, server.commands);
         look = new Look(pending);
+        startedRecently = server.waiting.deadline(Duration.ZERO);
         quarantineDue = server.waiting.deadline(Quarantine.AGE_STEP);
     }
 
@@ -65,8 +69,14 @@ final class ServerObserver implements AutoCloseable {
         return log;
     }
 
+    /** Whether the last postmaster, which this agent has started, has not lasted. */
+    boolean hasEndedSoonAfterItsStart() {
+        return !endedOnPurpose && !startedRecently.hasPassed();
+    }
+
     /** Forgets the previous postmaster, with its sessions and its log entries. */
     void beforeStart() {
+        startedRecently = server.waiting.deadline(SOON);
         answered = false;
         endedOnPurpose = false;
         server.working.hangUp();

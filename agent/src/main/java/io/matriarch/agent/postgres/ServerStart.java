@@ -44,6 +44,10 @@ record ServerStart(
             new WalFiles(server.home.data()).extendTruncated(server.inspection.control());
             histories.dropUnusedPlaceholders();
             declarations.guard().suspend();
+            // Whether its recovery keeps failing is read from its log.
+            var inEnglish = observer.hasEndedSoonAfterItsStart()
+                    && !(role instanceof StartAs.Primary)
+                    && !(role instanceof StartAs.PromotedAtStart);
             observer.beforeStart();
             if (role instanceof StartAs.StandbyOfNobody && isCrashedPrimaryOfAFencedSite()) {
                 installation.configure(server.settings, new StartAs.RewindTarget());
@@ -57,7 +61,7 @@ record ServerStart(
                 if (role instanceof StartAs.Primary && server.postmaster.fences() == fences) {
                     declarations.guard().regainAccess(programs);
                 }
-                var started = server.postmaster.start(programs, fences);
+                var started = server.postmaster.start(programs, fences, inEnglish);
                 if (started instanceof Outcome.Done) {
                     installation.checkpointer().started(installation.waitsFor());
                 }

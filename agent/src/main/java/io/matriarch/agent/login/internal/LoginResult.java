@@ -5,10 +5,14 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.postgresql.util.PSQLException;
 
 /** How a login has ended. */
 public sealed interface LoginResult {
+
+    /** A path in the data directory, which is the same in every language. */
+    Pattern DATA_FILE = Pattern.compile("\\b(?:base|global|pg_[a-z]+)/\\w");
 
     record Accepted() implements LoginResult {}
 
@@ -65,7 +69,7 @@ public sealed interface LoginResult {
                 && (state.startsWith("58")
                         || state.equals("XX001")
                         || state.equals("XX002")
-                        || (state.equals("42501") && message.contains("could not open"))
+                        || (state.equals("42501") && DATA_FILE.matcher(message).find())
                         || state.equals("57P03"));
     }
 }

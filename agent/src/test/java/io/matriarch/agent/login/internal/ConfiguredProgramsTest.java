@@ -34,6 +34,18 @@ class ConfiguredProgramsTest {
     }
 
     @Test
+    void aDataFileThatMayNotBeOpenedIsAFaultOfTheServerInEveryLanguage() {
+        assertThat(new LoginResult.Refused("42501", "konnte Datei »base/5/1259« nicht öffnen: Keine Berechtigung")
+                        .isServerFault())
+                .isTrue();
+        assertThat(new LoginResult.Refused("42501", "could not open file \"global/1262\": Permission denied")
+                        .isServerFault())
+                .isTrue();
+        assertThat(new LoginResult.Refused("42501", "permission denied for database \"app\"").isServerFault())
+                .isFalse();
+    }
+
+    @Test
     void anErrorWithoutACodeOfItsOwnIsNoFaultOfTheServer() {
         assertThat(new LoginResult.Refused("XX000", "rejecting connection, user 'postgres' has been banned")
                         .isServerFault())

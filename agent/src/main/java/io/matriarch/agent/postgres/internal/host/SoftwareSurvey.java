@@ -135,7 +135,7 @@ public final class SoftwareSurvey {
                             .distinct()
                             .toList());
                 }
-                // The driver sends every name as UTF-8, so it cannot reach one that was stored in another encoding.
+                // Two names in another encoding than UTF-8 can look the same, and then neither is reached.
                 case Sql.Answer.Rejected<List<String>>(var state, var _)
                 when state.equals("3D000") && database.chars().anyMatch(letter -> letter > 127) ->
                     Optional.of(List.of());

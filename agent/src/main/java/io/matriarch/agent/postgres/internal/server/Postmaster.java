@@ -82,6 +82,11 @@ public final class Postmaster {
      * @param fencesBefore how often it had been killed when this was decided
      */
     public Outcome start(Programs programs, long fencesBefore) {
+        return start(programs, fencesBefore, false);
+    }
+
+    /** @param inEnglish whether it leaves its messages untranslated, whatever {@code lc_messages} says */
+    public Outcome start(Programs programs, long fencesBefore, boolean inEnglish) {
         var left = processes.all();
         if (!left.isEmpty()) {
             return new Outcome.Failed("processes are still running in the data directory: " + left);
@@ -89,7 +94,7 @@ public final class Postmaster {
         try {
             forgetPredecessor();
             var logBefore = Files.exists(log) ? Files.size(log) : 0;
-            var process = succeed(programs);
+            var process = succeed(programs, inEnglish);
             watch(process);
             if (fences.get() != fencesBefore) {
                 kill();
@@ -119,16 +124,16 @@ public final class Postmaster {
         }
     }
 
-    private Process succeed(Programs programs) throws IOException {
+    private Process succeed(Programs programs, boolean inEnglish) throws IOException {
         synchronized (exitListeners) {
-            var process = launch(programs);
+            var process = launch(programs, inEnglish);
             child = process;
             main = Processes.alive(process.pid()).orElse(null);
             return process;
         }
     }
 
-    private Process launch(Programs programs) throws IOException {
+    private Process launch(Programs programs, boolean inEnglish) throws IOException {
         // The working directory marks it as ours from its first moment on.
         var builder = new ProcessBuilder(account.command(List.of(
                         programs.of("postgres").toString(),
@@ -139,6 +144,10 @@ public final class Postmaster {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         Commands.sanitize(builder.environment());
+        if (inEnglish) {
+            // For gettext, this variable takes precedence over the locale.
+            builder.environment().put("LANGUAGE", "C");
+        }
         return builder.start();
     }
 

@@ -5,6 +5,7 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.UnixSocketFactory;
+import io.matriarch.agent.postgres.internal.name.StoredName;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.NodeAddress;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -312,7 +314,7 @@ public final class Sql implements AutoCloseable {
     private Connection connect(Target target) throws SQLException {
         try {
             inFallback = false;
-            return connect(target, target.database());
+            return connectByName(target);
         } catch (SQLException refused) {
             if (NO_DATABASE.contains(String.valueOf(refused.getSQLState()))) {
                 inFallback = true;
@@ -328,12 +330,37 @@ public final class Sql implements AutoCloseable {
         }
     }
 
+    /** A name that is stored in another encoding than UTF-8 is looked up, and sent as it is stored. */
+    private static Connection connectByName(Target target) throws SQLException {
+        try {
+            return connect(target, target.database());
+        } catch (SQLException refused) {
+            if (!"3D000".equals(refused.getSQLState())
+                    || target.socket().isEmpty()
+                    || target.database().chars().allMatch(letter -> letter < 128)) {
+                throw refused;
+            }
+            String stored;
+            try (var maintenance = connect(target, MAINTENANCE.value())) {
+                stored = StoredName.find(maintenance, target.database()).orElseThrow(() -> refused);
+            }
+            var local = overSocket(StoredName.class, target.socket().get());
+            local.setProperty(StoredName.PROPERTY, stored);
+            return connect(target, StoredName.placeholder(stored), local);
+        }
+    }
+
+    private static Properties overSocket(Class<? extends SocketFactory> factory, Path socket) {
+        var local = new Properties();
+        local.setProperty("socketFactory", factory.getName());
+        local.setProperty("socketFactoryArg", socket.toString());
+        local.setProperty("password", "");
+        return local;
+    }
+
     private static Connection connect(Target target, String database) throws SQLException {
         if (target.socket().isPresent()) {
-            var local = new Properties();
-            local.setProperty("socketFactory", UnixSocketFactory.class.getName());
-            local.setProperty("socketFactoryArg", target.socket().get().toString());
-            local.setProperty("password", "");
+            var local = overSocket(UnixSocketFactory.class, target.socket().get());
             try {
                 return connect(target, database, local);
             } catch (SQLException failed) {

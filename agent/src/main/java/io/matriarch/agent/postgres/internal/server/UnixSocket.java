@@ -15,6 +15,7 @@ import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.util.function.UnaryOperator;
 
 /** A connected Unix domain socket as a {@link Socket} with a read timeout, as far as the JDBC driver uses one. The JDK has only the channel. */
 public final class UnixSocket extends Socket {
@@ -24,6 +25,7 @@ public final class UnixSocket extends Socket {
     private final SocketChannel channel;
     private final Selector selector;
     private volatile int timeoutMillis;
+    private UnaryOperator<ByteBuffer> nextWrite = UnaryOperator.identity();
 
     private UnixSocket(SocketChannel channel, Selector selector) throws SocketException {
         super((SocketImpl) null);
@@ -44,6 +46,11 @@ public final class UnixSocket extends Socket {
             channel.close();
             throw failed;
         }
+    }
+
+    /** The driver's first write is its whole startup message. */
+    public void editFirstWrite(UnaryOperator<ByteBuffer> edit) {
+        nextWrite = edit;
     }
 
     private void await(int operation) throws IOException {
@@ -89,7 +96,8 @@ public final class UnixSocket extends Socket {
 
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
-                var buffer = ByteBuffer.wrap(bytes, offset, length);
+                var buffer = nextWrite.apply(ByteBuffer.wrap(bytes, offset, length));
+                nextWrite = UnaryOperator.identity();
                 while (buffer.hasRemaining()) {
                     if (channel.write(buffer) == 0) {
                         await(SelectionKey.OP_WRITE);
