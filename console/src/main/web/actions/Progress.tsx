@@ -18,7 +18,9 @@ export function Progress({ cluster, answer, onClose }: { cluster: Cluster; answe
     version: cluster.sequence,
   });
   const { operation } = answer;
-  const outcome = operation ? outcomeOf(operation, answer.sequence, lines.data ?? [], cluster) : "completed";
+  // Until the page shows what the command has done, the next dialog would review an outdated cluster.
+  const recorded = cluster.sequence >= answer.sequence ? "completed" : "running";
+  const outcome = operation ? outcomeOf(operation, answer.sequence, lines.data ?? [], cluster) : recorded;
   const [tone, text] = OUTCOMES[outcome];
   const instance = cluster.operations.find(({ id }) => id === operation)?.instance;
   const row = cluster.rows.find((candidate) => candidate.instance === instance);
