@@ -34,6 +34,7 @@ EXAMPLES = """\
 examples:
   bench/fleet --clusters 100
   bench/fleet --clusters 150 --orchestrators 2 --unreachable 0
+  bench/fleet --clusters --unreachable 0 --real 8
   bench/fleet --clusters 20 --storm 10 --unreachable 0 --product old.jar"""
 
 
@@ -46,11 +47,14 @@ def options() -> argparse.Namespace:
     add("--clusters", type=at_least(1), nargs="*", default=[100, 1000], metavar="N", help=sizes)
     closed = "clusters in the run with closed SSH ports; 0 skips it (default 1000)"
     add("--unreachable", type=at_least(0), default=1000, metavar="N", help=closed)
+    real = "also a run of N real clusters, which lose their primaries and the orchestrator at once"
+    add("--real", type=at_least(0), default=0, metavar="N", help=real)
     add("--orchestrators", type=int, choices=(1, 2), default=1, help="2 compares one with two (default 1)")
     add("--quota", type=at_least(1), default=50, metavar="PERCENT", help="of a core, for each of two (default 50)")
     add("--storm", type=at_least(1), default=100, metavar="N", help="primaries lost at once (default 100)")
     add("--rto", type=at_least(9), default=30, metavar="SECONDS", help="pg_rto of the stand-ins (default 30)")
-    add("--idle", type=at_least(1), default=10, metavar="SECONDS", help="settling time, and CPU sample (default 10)")
+    idle = "of a CPU sample; the JVM first warms up for 18 times as long (default 10)"
+    add("--idle", type=at_least(1), default=10, metavar="SECONDS", help=idle)
     add("--product", type=Path, default=HOME, metavar="PATH", help="the jar or checkout (default: this checkout)")
     out = "figures as JSON; logs go to a directory beside it"
     add("--out", type=Path, default=HOME / "target" / "fleet.json", metavar="FILE", help=out)
@@ -75,16 +79,15 @@ def ssh_server_libraries() -> Path:
     return directory
 
 
-def measure(product: Path, libraries: Path, asked: argparse.Namespace, clusters: int, reachable: bool) -> Run:
-    name = f"{clusters}" if reachable else f"{clusters}-unreachable"
+def measure(product: Path, libraries: Path, asked: argparse.Namespace, planned: Run) -> Run:
+    name = f"{planned.clusters}" + ("-real" if planned.real else "" if planned.reachable else "-unreachable")
     directory = product.with_name(name)
-    settings = {"clusters": clusters, "reachable": reachable, "rto": asked.rto}
-    settings |= {"storm": asked.storm, "idle": asked.idle}
+    settings = {"run": asdict(planned), "storm": asked.storm, "idle": asked.idle}
     directory.mkdir()
     namespaces = ["unshare", "--net", "--ipc", "--pid", "--mount-proc", "--fork", "--kill-child"]
     scenario = [sys.executable, "-sPB", "-m", "scale.scenario", str(product), str(libraries), str(directory)]
     try:
-        limited = asked.orchestrators if reachable and asked.orchestrators > 1 else 0
+        limited = asked.orchestrators if planned.reachable and not planned.real and asked.orchestrators > 1 else 0
         with quota.groups(product.parent.name, limited, asked.quota) as groups:
             subprocess.run([*namespaces, *scenario, json.dumps(settings | {"groups": groups})], check=True)
         return Run(**json.loads((directory / "run.json").read_text()))
@@ -98,8 +101,9 @@ def measure(product: Path, libraries: Path, asked: argparse.Namespace, clusters:
 
 def main() -> int:
     asked = options()
-    plan = [(clusters, True) for clusters in dict.fromkeys(asked.clusters)]
-    plan += [(asked.unreachable, False)] if asked.unreachable else []
+    plan = [Run(clusters, True, rto_s=asked.rto) for clusters in dict.fromkeys(asked.clusters)]
+    plan += [Run(asked.unreachable, False, rto_s=asked.rto)] if asked.unreachable else []
+    plan += [Run(asked.real, True, rto_s=asked.rto, real=True)] if asked.real else []
     for number in STOP_SIGNALS:
         if signal.getsignal(number) != signal.SIG_IGN:
             signal.signal(number, interrupt)
@@ -110,7 +114,7 @@ def main() -> int:
             product = Path(work) / "product"
             checked(str(HOME / "lab" / "pin.sh"), str(asked.product.resolve()), str(product))
             about = machine() | {"version": checked(str(product / "matriarch"), "--version"), "agents": STAND_INS}
-            runs = [measure(product, libraries, asked, *step) for step in plan]
+            runs = [measure(product, libraries, asked, planned) for planned in plan]
         asked.out.parent.mkdir(parents=True, exist_ok=True)
         asked.out.write_text(json.dumps(about | {"runs": runs}, indent=2, default=asdict) + "\n")
     except KeyboardInterrupt:
@@ -118,7 +122,7 @@ def main() -> int:
     except (LabError, OSError, subprocess.CalledProcessError) as error:
         print(f"error: {error}", file=sys.stderr)
         return 1
-    print(f"{table(runs)}\n\n{STAND_INS}")
+    print(table(runs) if all(each.real for each in runs) else f"{table(runs)}\n\n{STAND_INS}")
     failures = [f"error: {each.title}: {failure}" for each in runs for failure in each.failures]
     for failure in failures:
         print(failure, file=sys.stderr)

@@ -38,6 +38,14 @@ def stand_ins(count: int) -> list[Cluster]:
     ]
 
 
+def real(count: int) -> list[Cluster]:
+    """Every second one is in quorum mode."""
+    return [
+        Cluster(f"pg-r{number:02}", tuple(f"127.0.{member}.{number}" for member in MEMBERS), quorum=number % 2 == 1)
+        for number in range(1, count + 1)
+    ]
+
+
 def inventory(clusters: Iterable[Cluster], variables: Sequence[str]) -> str:
     lines = ["all:", "  children:"]
     for cluster in clusters:
@@ -57,8 +65,8 @@ def inventory(clusters: Iterable[Cluster], variables: Sequence[str]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def known_hosts(clusters: Iterable[Cluster], key: str) -> str:
+def known_hosts(clusters: Iterable[Cluster], key: str, real_hosts: Iterable[str] = REAL.addresses) -> str:
     """One line for each host, as in a real fleet."""
-    real = [f"{address} {key}\n" for address in REAL.addresses]
+    usual = [f"{address} {key}\n" for address in real_hosts]
     others = [f"[{address}]:{STAND_IN_PORT} {key}\n" for cluster in clusters for address in cluster.addresses]
-    return "".join(real + others)
+    return "".join(usual + others)

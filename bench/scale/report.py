@@ -10,6 +10,7 @@ ROWS = {
     "registered_s": "`apply --no-wait`, s",
     "cpu_percent": "idle CPU, % of a core",
     "resident_mib": "resident memory when idle, MiB",
+    "busy_percent": "CPU use of the whole machine before the storm, %",
     "peak_mib": "peak resident memory, MiB",
     "threads": "threads",
     "list_s": "`matriarch list`, s",
@@ -35,6 +36,11 @@ ROWS = {
     "quorum_completed_s": "storm: last failover completed, quorum mode, s",
     "async_decided_s": "storm: last failover decided, async mode, s",
     "async_completed_s": "storm: last failover completed, async mode, s",
+    **{
+        f"{mode}_{key}_s": f"storm without an orchestrator: {title} outage, {mode} mode, s"
+        for mode in ("quorum", "async")
+        for key, title in (("median", "median"), ("longest", "longest"))
+    },
     "storm_healthy_s": "storm: until all remaining agents report and stream, s",
     "load_average": "highest load average of the machine",
 }
@@ -47,10 +53,12 @@ class Run:
     figures: dict[str, float] = field(default_factory=dict)
     failures: list[str] = field(default_factory=list)
     rto_s: int = 30
+    real: bool = False
 
     @property
     def title(self) -> str:
-        return f"{self.clusters:,} clusters, `pg_rto` {self.rto_s}" + ("" if self.reachable else ", hosts unreachable")
+        kind = "real clusters" if self.real else "clusters"
+        return f"{self.clusters:,} {kind}, `pg_rto` {self.rto_s}" + ("" if self.reachable else ", hosts unreachable")
 
 
 def is_healthy(cluster: Mapping[str, Any], lost: Collection[str] = ()) -> bool:

@@ -14,7 +14,7 @@ from pathlib import Path
 from compare import say
 from harness.commands import LabError, wait_until
 from idle.usage import cpu_seconds, resident_mib
-from scale import fleet, report
+from scale import fleet, real_storm, report
 from scale.fleet import REAL, Cluster
 from scale.report import Run
 from scale.servers import Servers, fetch, get, supervised
@@ -23,6 +23,7 @@ TIMEOUT_S = 420
 PAUSE_S = 8  # longer than an agent may be silent
 BALANCED_S = 15  # longer than from one of Akka's rounds of rebalancing to the next
 THROTTLED_S = 12  # longer than a lease
+WARM_UP_FACTOR = 18  # the JIT compiler takes minutes to finish with what an idle orchestrator runs
 
 
 class Scenario:
@@ -117,7 +118,7 @@ class Scenario:
 
     def idle_cpu(self, pids: Sequence[int]) -> list[float]:
         """Of each process, in percent of a core: the median of three samples."""
-        time.sleep(self.idle_s)  # for the JIT compiler
+        time.sleep(WARM_UP_FACTOR * self.idle_s)
         samples = []
         for _ in range(3):
             began, before = time.monotonic(), {pid: cpu_seconds([pid]) for pid in pids}
@@ -215,10 +216,13 @@ def timed(action: Callable[[], object]) -> float:
 
 def main(product: str, libraries: str, directory: str, settings: str) -> None:
     asked = json.loads(settings)
-    run = Run(asked["clusters"], asked["reachable"], rto_s=asked["rto"])
+    run = Run(**asked["run"])
     try:
-        servers = Servers(Path(product), Path(libraries), Path(directory))
-        Scenario(servers, run, asked["storm"], asked["idle"], asked["groups"]).play()
+        servers = Servers(Path(product), Path(libraries), Path(directory), reserve_core=not run.real)
+        if run.real:
+            real_storm.play(servers, run, asked["idle"])
+        else:
+            Scenario(servers, run, asked["storm"], asked["idle"], asked["groups"]).play()
     except (LabError, OSError, subprocess.CalledProcessError) as error:
         run.failures.append(str(error))
     (Path(directory) / "run.json").write_text(json.dumps(asdict(run)))

@@ -61,7 +61,7 @@ def supervised(pids: Sequence[int]) -> list[int]:
 
 
 class Servers:
-    def __init__(self, product: Path, libraries: Path, directory: Path) -> None:
+    def __init__(self, product: Path, libraries: Path, directory: Path, reserve_core: bool = True) -> None:
         if os.getpid() != 1 or [name for _, name in socket.if_nameindex() if name.startswith(("eth", "en"))]:
             raise LabError("a run needs namespaces of its own; start it with bench/fleet")
         self.product, self.libraries, self.directory = product, libraries, directory
@@ -69,7 +69,8 @@ class Servers:
         # The orchestrator gets the last core. Everything else shares the others, where there are any.
         cores = sorted(os.sched_getaffinity(0))
         self.core = cores[-1]
-        os.sched_setaffinity(0, cores[:-1] or cores)
+        if reserve_core:
+            os.sched_setaffinity(0, cores[:-1] or cores)
         self.stand_ins: subprocess.Popen[str] | None = None
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
         subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/dev/shm"], check=True)
@@ -85,16 +86,18 @@ class Servers:
         if not wait_until(lambda: listens(address, port), 120):
             raise LabError(f"{name} does not listen: {last_lines((self.directory / f'{name}.log').read_text())}")
 
-    def prepare(self, clusters: Sequence[Cluster], rto_s: int) -> None:
-        """Writes keys and configuration, and starts etcd and the real cluster's sshd."""
+    def prepare(self, clusters: Sequence[Cluster], rto_s: int, real: Sequence[Cluster] = (REAL,)) -> None:
+        """Writes keys and configuration, and starts etcd and an sshd for each real cluster."""
         here = self.directory
         (here / "nodes").mkdir()
         shutil.chown(here / "nodes", "postgres")
         for key in ("id", "hostkey"):
             subprocess.run(["ssh-keygen", "-qt", "ed25519", "-N", "", "-f", here / key], check=True)
         host_key = " ".join((here / "hostkey.pub").read_text().split()[:2])
-        (here / "known_hosts").write_text(fleet.known_hosts(clusters, host_key))
-        (here / "real.yml").write_text(fleet.inventory([REAL], ["pg_parameters: { shared_buffers: 64MB }"]))
+        real_hosts = [address for cluster in real for address in cluster.addresses]
+        (here / "known_hosts").write_text(fleet.known_hosts(clusters, host_key, real_hosts))
+        variables = ["pg_parameters: { shared_buffers: 64MB }", *([] if clusters else [f"pg_rto: {rto_s}"])]
+        (here / "real.yml").write_text(fleet.inventory(real, variables))
         variables = [f"ansible_port: {STAND_IN_PORT}", f"pg_rto: {rto_s}"]
         (here / "fleet.yml").write_text(fleet.inventory(clusters, variables))
         (here / "matriarch-0.conf").write_text(f"""\
@@ -104,13 +107,14 @@ matriarch.etcd.endpoints = ["http://127.0.0.1:{ETCD_PORT}"]
 matriarch.ssh {{ identity-file = "{here}/id", known-hosts = "{here}/known_hosts" }}
 matriarch.node.base-directory = "{here}/nodes"
 """)
-        settings = [f"ListenAddress {address}" for address in REAL.addresses]
-        settings += [f"HostKey {here}/hostkey", f"AuthorizedKeysFile {here}/id.pub", "PidFile none", "StrictModes no"]
+        settings = [f"HostKey {here}/hostkey", f"AuthorizedKeysFile {here}/id.pub", "PidFile none", "StrictModes no"]
         (here / "sshd.conf").write_text("\n".join([*settings, "UsePAM no", "PasswordAuthentication no", ""]))
         Path("/run/sshd").mkdir(exist_ok=True)
-        self.start("sshd", "/usr/sbin/sshd", "-D", "-e", "-f", str(here / "sshd.conf"))
         self.start("etcd", "etcd", "--data-dir", str(here / "etcd"))
-        self.await_port("sshd", REAL.addresses[0], 22)
+        for cluster in real:
+            listen = [f"-oListenAddress={address}" for address in cluster.addresses]
+            self.start("sshd", "/usr/sbin/sshd", "-D", "-e", "-f", str(here / "sshd.conf"), *listen)
+            self.await_port("sshd", cluster.addresses[0], 22)
         self.await_port("etcd", "127.0.0.1", ETCD_PORT)
 
     def share_journal(self) -> None:

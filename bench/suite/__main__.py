@@ -26,6 +26,7 @@ BENCHMARKS = {
     "scrape": "scrape --samples 3",
     "fleet": "fleet --clusters 100 200 --unreachable 0 --out",
     "spread": "fleet --clusters 150 --orchestrators 2 --unreachable 0 --out",
+    "storm": "fleet --clusters --unreachable 0 --real 12 --out",
 }
 PAGE = HOME / "docs" / "benchmarks.md"
 QUIET_CORES = 0.15
