@@ -223,11 +223,11 @@ const steps: Record<string, () => Promise<void>> = {
     await healthy();
     // The demo has no backup repository.
     await button("Backup").click();
-    await button("Confirm backup").click();
     await page
       .getByRole("alert")
-      .getByText(/^Refused: .*backup/i)
+      .getByText(/^No plan: .*backup/i)
       .waitFor();
+    assert.ok(await button("Confirm backup").isDisabled());
     await button("Cancel").click();
   },
 

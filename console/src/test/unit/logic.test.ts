@@ -143,6 +143,10 @@ test("an operation is completed only by its own event", () => {
   const outcome = (lines: HistoryLine[]) => outcomeOf("op-1", 8, lines, cluster("pg"));
   assert.equal(outcome([]), "running");
   assert.equal(outcome(line("switchover-completed", "op-1")), "completed");
+  assert.equal(
+    outcomeOf("op-1", 8, line("switchover-completed", "op-1"), { ...cluster("pg"), sequence: 8 }),
+    "running",
+  );
   assert.equal(outcome(line("switchover-abandoned", "op-1")), "failed");
   assert.equal(outcome(line("instance-task-failed", "op-1")), "failed");
   assert.equal(outcome(line("failover-completed", "op-2")), "unknown");

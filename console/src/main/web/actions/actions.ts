@@ -87,7 +87,8 @@ export type Outcome = "running" | "completed" | "failed" | "unknown";
 export function outcomeOf(operation: string, started: number, lines: HistoryLine[], cluster: Cluster): Outcome {
   const own = lines.filter((line) => line.operation === operation);
   if (own.some(({ type }) => /-(failed|abandoned)$/.test(type))) return "failed";
-  if (own.some(({ type }) => type.endsWith("-completed"))) return "completed";
+  const end = own.find(({ type }) => type.endsWith("-completed"));
+  if (end) return cluster.sequence >= end.sequence ? "completed" : "running";
   const allRead = cluster.sequence >= started && (lines.at(-1)?.sequence ?? 0) >= cluster.sequence;
   return allRead && !cluster.operations.some(({ id }) => id === operation) ? "unknown" : "running";
 }

@@ -40,6 +40,7 @@ final class ServerObserver implements AutoCloseable {
     private final Look look;
     private volatile boolean answered;
     private volatile boolean endedOnPurpose;
+    private volatile boolean endedEarlyBefore;
     private volatile Deadline quarantineDue;
     private volatile Deadline startedRecently;
 
@@ -69,13 +70,18 @@ final class ServerObserver implements AutoCloseable {
         return log;
     }
 
-    /** Whether the last postmaster, which this agent has started, has not lasted. */
-    boolean hasEndedSoonAfterItsStart() {
+    /** Whether the last two postmasters have each ended by themselves, soon after this agent had started them. */
+    boolean keepsEnding() {
+        return endedEarlyBefore && hasEndedEarly();
+    }
+
+    private boolean hasEndedEarly() {
         return !endedOnPurpose && !startedRecently.hasPassed();
     }
 
     /** Forgets the previous postmaster, with its sessions and its log entries. */
     void beforeStart() {
+        endedEarlyBefore = hasEndedEarly();
         startedRecently = server.waiting.deadline(SOON);
         answered = false;
         endedOnPurpose = false;

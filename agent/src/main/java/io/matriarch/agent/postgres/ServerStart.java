@@ -45,7 +45,7 @@ record ServerStart(
             histories.dropUnusedPlaceholders();
             declarations.guard().suspend();
             // Whether its recovery keeps failing is read from its log.
-            var inEnglish = observer.hasEndedSoonAfterItsStart()
+            var inEnglish = observer.keepsEnding()
                     && !(role instanceof StartAs.Primary)
                     && !(role instanceof StartAs.PromotedAtStart);
             observer.beforeStart();

@@ -11,8 +11,8 @@ import org.postgresql.util.PSQLException;
 /** How a login has ended. */
 public sealed interface LoginResult {
 
-    /** A path in the data directory, which is the same in every language. */
-    Pattern DATA_FILE = Pattern.compile("\\b(?:base|global|pg_[a-z]+)/\\w");
+    /** A path in the data directory, or the name of a shared memory segment. Neither is translated. */
+    Pattern DATA_FILE = Pattern.compile("\\b(?:base|global|pg_[a-z]+)/\\w|/PostgreSQL\\.\\d");
 
     record Accepted() implements LoginResult {}
 
@@ -69,7 +69,9 @@ public sealed interface LoginResult {
                 && (state.startsWith("58")
                         || state.equals("XX001")
                         || state.equals("XX002")
-                        || (state.equals("42501") && DATA_FILE.matcher(message).find())
+                        || (state.equals("42501")
+                                && (message.contains("could not open")
+                                        || DATA_FILE.matcher(message).find()))
                         || state.equals("57P03"));
     }
 }

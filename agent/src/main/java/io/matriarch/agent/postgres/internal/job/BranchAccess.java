@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.job;
 
-import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.runtime.Deadline;
 import java.io.IOException;
@@ -26,6 +25,15 @@ final class BranchAccess implements AutoCloseable {
 
     /** Comparing privileges takes at most a tenth of the time. */
     private static final int REST_FACTOR = 10;
+
+    private static final char REPLACEMENT_CHARACTER = 0xFFFD;
+
+    private static final String SET_LIMIT = """
+    DO $$ DECLARE name text; BEGIN
+        FOR name IN SELECT datname FROM pg_database WHERE oid = %1$d AND datconnlimit <> %2$d LOOP
+            EXECUTE format('ALTER DATABASE %%I CONNECTION LIMIT %2$d', name);
+        END LOOP;
+    END $$""";
 
     static final String MAINTENANCE = "template1";
 
@@ -93,13 +101,17 @@ final class BranchAccess implements AutoCloseable {
             BranchPrivileges.SHARED.follow(from, to);
         }
         var limits = production.databases();
-        var open = control.values(ANSWER, "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2");
+        var open = control.values(
+                ANSWER, "SELECT oid || ' ' || datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2");
         var own = answered(control.ask(ANSWER, BranchSource::databases));
-        for (var database : open) {
-            var limit = limits.get(database);
-            if (limit != null && !limit.equals(own.get(database))) {
-                control.values(
-                        ANSWER, "ALTER DATABASE %s CONNECTION LIMIT %d".formatted(Quoting.identifier(database), limit));
+        for (var row : open) {
+            var oidAndName = row.split(" ", 2);
+            var database = oidAndName[1];
+            // Production's privileges cannot be matched to a name that is invalid in the catalog's encoding.
+            var isInvalid = database.indexOf(REPLACEMENT_CHARACTER) >= 0;
+            var limit = isInvalid ? Integer.valueOf(0) : limits.get(database);
+            if (limit != null && (isInvalid || !limit.equals(own.get(database)))) {
+                control.values(ANSWER, SET_LIMIT.formatted(Long.parseLong(oidAndName[0]), limit));
             }
             var inProduction = limit == null || limit == 0 ? Optional.<Sql>empty() : production.connect(database);
             if (inProduction.isPresent()) {

@@ -340,14 +340,24 @@ public final class Sql implements AutoCloseable {
                     || target.database().chars().allMatch(letter -> letter < 128)) {
                 throw refused;
             }
-            String stored;
-            try (var maintenance = connect(target, MAINTENANCE.value())) {
-                stored = StoredName.find(maintenance, target.database()).orElseThrow(() -> refused);
-            }
+            var stored = storedName(target).orElseThrow(() -> refused);
             var local = overSocket(StoredName.class, target.socket().get());
             local.setProperty(StoredName.PROPERTY, stored);
             return connect(target, StoredName.placeholder(stored), local);
         }
+    }
+
+    private static Optional<String> storedName(Target target) throws SQLException {
+        for (var database : List.of(MAINTENANCE.value(), TEMPLATE)) {
+            try (var connection = connect(target, database)) {
+                return StoredName.find(connection, target.database());
+            } catch (SQLException failed) {
+                if (!NO_DATABASE.contains(String.valueOf(failed.getSQLState()))) {
+                    throw failed;
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static Properties overSocket(Class<? extends SocketFactory> factory, Path socket) {

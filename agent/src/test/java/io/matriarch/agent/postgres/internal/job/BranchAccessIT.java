@@ -11,6 +11,7 @@ import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.testing.Eventually;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -68,6 +69,25 @@ final class BranchAccessIT {
     private void await(String role, String password, String query, String answer) {
         Eventually.asserting(
                 LIMIT, () -> assertThat(ask(role, password, query)).as(query).isEqualTo(answer));
+    }
+
+    @Test
+    void aDatabaseWithAnInvalidNameIsClosedAndTheOthersOpen() throws IOException {
+        primary.execute(
+                "CREATE ROLE app LOGIN PASSWORD 'p'",
+                "CREATE DATABASE legacy ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0");
+        try (var legacy =
+                new Sql(() -> Sql.Target.catalogOf(primary.home(), primary.settings(), "legacy"), System::nanoTime)) {
+            legacy.values(LIMIT, "CREATE DATABASE \"café\"");
+        }
+
+        branchBefore();
+
+        await(
+                "app",
+                "p",
+                "SELECT datconnlimit FROM pg_database WHERE datname NOT IN ('legacy', 'postgres') AND NOT datistemplate",
+                "0");
     }
 
     @Test
