@@ -48,6 +48,7 @@ final class ProceduresSystemIT {
                                     "sh",
                                     "matriarch apply inventory.yml\n" + AWAIT_QUIET + "matriarch backup pg-test")));
             follow(hosts, blocks("production.md"));
+            follow(hosts, blocks("upgrade.md"));
             stopAndStart(hosts);
             type(
                     hosts,
