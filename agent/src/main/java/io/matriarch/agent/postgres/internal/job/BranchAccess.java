@@ -28,13 +28,6 @@ final class BranchAccess implements AutoCloseable {
 
     private static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
-    private static final String SET_LIMIT = """
-    DO $$ DECLARE name text; BEGIN
-        FOR name IN SELECT datname FROM pg_database WHERE oid = %1$d AND datconnlimit <> %2$d LOOP
-            EXECUTE format('ALTER DATABASE %%I CONNECTION LIMIT %2$d', name);
-        END LOOP;
-    END $$""";
-
     static final String MAINTENANCE = "template1";
 
     private final JobRun run;
@@ -111,7 +104,7 @@ final class BranchAccess implements AutoCloseable {
             var isInvalid = database.indexOf(REPLACEMENT_CHARACTER) >= 0;
             var limit = isInvalid ? Integer.valueOf(0) : limits.get(database);
             if (limit != null && (isInvalid || !limit.equals(own.get(database)))) {
-                control.values(ANSWER, SET_LIMIT.formatted(Long.parseLong(oidAndName[0]), limit));
+                control.values(ANSWER, setLimit(Long.parseLong(oidAndName[0]), limit));
             }
             var inProduction = limit == null || limit == 0 ? Optional.<Sql>empty() : production.connect(database);
             if (inProduction.isPresent()) {
@@ -123,6 +116,15 @@ final class BranchAccess implements AutoCloseable {
         }
         var rest = run.elapsed().minus(before).multipliedBy(REST_FACTOR);
         nextComparison = run.host().waiting().deadline(Collections.max(List.of(BETWEEN_COMPARISONS, rest)));
+    }
+
+    private static String setLimit(long database, int limit) {
+        return """
+    DO $$ DECLARE name text; BEGIN
+        FOR name IN SELECT datname FROM pg_database WHERE oid = %1$d AND datconnlimit <> %2$d LOOP
+            EXECUTE format('ALTER DATABASE %%I CONNECTION LIMIT %2$d', name);
+        END LOOP;
+    END $$""".formatted(database, limit);
     }
 
     private static BranchRoles.Catalog roles(Sql branch) throws IOException {
