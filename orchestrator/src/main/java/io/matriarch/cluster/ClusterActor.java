@@ -411,6 +411,9 @@ public final class ClusterActor
     }
 
     private ReplyEffect<ClusterEvent, ClusterState> onExecute(ClusterState state, Execute execute) {
+        // Writing the command's events would hide a stall that has just ended.
+        var _ = isCatchingUp();
+        deciderKey.ifPresent(key -> key.noticeStall(state, lastSequenceNumber(context)));
         var turn = turn(state, execute);
         var command = execute.command().withoutOptions();
         if (turn.isAccepted() && command instanceof ClusterCommand.Apply(var spec)) {
@@ -536,8 +539,17 @@ public final class ClusterActor
         return react(state);
     }
 
+    /** The agents may have decided during a stall, so no supervisor may repeat the primary's order from before it. */
+    private boolean isCatchingUp() {
+        var catchingUp = stall.isCatchingUp(clock.instant());
+        if (stall.takeStall()) {
+            crew.withdrawLead();
+        }
+        return catchingUp;
+    }
+
     private ReplyEffect<ClusterEvent, ClusterState> react(ClusterState state) {
-        if (stall.isCatchingUp(clock.instant()) || isBehindItsNews()) {
+        if (isCatchingUp() || isBehindItsNews()) {
             return Effect().noReply();
         }
         seen = stall.sinceLastAbsence(seen);

@@ -247,6 +247,17 @@ final class Crew {
         return next.equals(wanted.get());
     }
 
+    /** The next direction gives the order again. */
+    void withdrawLead() {
+        for (var id : List.copyOf(assignments.keySet())) {
+            if (assignments.get(id) instanceof Assignment.Lead) {
+                assignments.remove(id);
+                tell(id, new NodeSupervisor.Withdraw());
+                directed = null;
+            }
+        }
+    }
+
     /** Depends on what was seen, too. */
     private void assignWork(ClusterState state, Observations seen, InstanceState instance) {
         var id = instance.id();

@@ -108,12 +108,7 @@ final class DeciderKey {
 
     /** Takes the next step in etcd. Returns events of agents that have to be persisted before anything else. */
     List<ClusterEvent> advance(ClusterState state, long sequence, Observations seen, Instant now) {
-        // While the actor only waits for its journal, its supervisors keep running.
-        if (lastTurn.filter(last -> last.sequence() == sequence && isOlder(last.at(), tolerance(state)))
-                .isPresent()) {
-            resumedAt = Optional.of(ticker.nanos());
-        }
-        lastTurn = Optional.of(new Turn(ticker.nanos(), sequence));
+        noticeStall(state, sequence);
         answerPauses();
         var highest = highestEpoch(seen);
         if (highestSeen.isBefore(highest)) {
@@ -134,6 +129,15 @@ final class DeciderKey {
             }
         }
         return List.of();
+    }
+
+    /** While the actor only waits for its journal, its supervisors keep running, so that is no stall. */
+    void noticeStall(ClusterState state, long sequence) {
+        if (lastTurn.filter(last -> last.sequence() == sequence && isOlder(last.at(), tolerance(state)))
+                .isPresent()) {
+            resumedAt = Optional.of(ticker.nanos());
+        }
+        lastTurn = Optional.of(new Turn(ticker.nanos(), sequence));
     }
 
     private void keep(ClusterState state, long sequence, Observations seen) {

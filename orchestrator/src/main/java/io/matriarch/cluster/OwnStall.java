@@ -23,10 +23,12 @@ final class OwnStall {
     private Instant ranAt = Instant.MAX;
     private Instant caughtUpAt = Instant.MIN;
     private int inARow;
+    private boolean isUnhandled;
     private Instant resumedAt = Instant.MIN;
 
     /** Call it whenever the actor could decide. */
     boolean isCatchingUp(Instant now) {
+        isUnhandled |= ranAt.isBefore(now.minus(NOTICEABLE));
         if (ranAt.isBefore(now.minus(ABSENCE))) {
             resumedAt = now;
         }
@@ -40,6 +42,13 @@ final class OwnStall {
         }
         inARow = 0;
         return false;
+    }
+
+    /** True once after each stall. */
+    boolean takeStall() {
+        var stalled = isUnhandled;
+        isUnhandled = false;
+        return stalled;
     }
 
     /** A write to the journal may take long, and the actor has its own way to catch up after that. */

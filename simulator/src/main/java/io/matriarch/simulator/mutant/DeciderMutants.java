@@ -77,6 +77,12 @@ final class DeciderMutants {
                         Invariant.REPLAY_IS_LIVE_STATE,
                         alwaysReturn("cluster.DeciderKey#isReserved", TRUE)),
                 mutant(
+                        "old-order-repeated-after-a-stall",
+                        "an orchestrator that has stood still repeats the primary's order from before the agents' decisions",
+                        Exposure.kept("thawed-orchestrator-repeats-an-old-order"),
+                        Invariant.LOSS_WITHIN_RPO,
+                        alwaysReturn("cluster.OwnStall#takeStall", Constants.FALSE)),
+                mutant(
                         "log-deleted-unimported",
                         "a returning orchestrator takes the decider key without importing the agents' decisions",
                         primaryLost(new Fault.OrchestratorsDown()),
