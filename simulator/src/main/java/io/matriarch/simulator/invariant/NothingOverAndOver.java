@@ -46,6 +46,9 @@ final class NothingOverAndOver implements Checker {
 
     private static final long LONG_NANOS = Duration.ofSeconds(30).toNanos();
 
+    /** Commits depend on the synchronous standbys, so a primary tries to set them every second. */
+    private static final int MOST_FAILED_COUNTS = 15;
+
     private static final int MOST_REFUSALS = 4;
 
     /** Of one kind. Operators that are in a hurry have a dozen written, and as many failovers as begin in that time can be counted on one hand. */
@@ -91,7 +94,9 @@ final class NothingOverAndOver implements Checker {
         } else if (happening instanceof Happening.AgentRestless(var instance, var steps)) {
             violated(atNanos, "the agent of %s is in a busy loop: %d steps in one second".formatted(instance, steps));
         } else if (happening instanceof WorkEnded(var instance, var work, var result)) {
-            if (hasFailed(result)) {
+            if (result instanceof WorkResult.Counted(PostgresServer.Outcome.Failed _, var _)) {
+                count(atNanos, "%s fails on %s".formatted(name(work), instance), MOST_FAILED_COUNTS, WINDOW_NANOS);
+            } else if (hasFailed(result)) {
                 count(
                         atNanos,
                         "%s fails on %s".formatted(name(work), instance),

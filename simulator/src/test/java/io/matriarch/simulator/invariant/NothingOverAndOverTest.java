@@ -7,11 +7,13 @@ import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.node.NodeConnector.FenceOutcome;
+import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.FailoverRefused;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.history.Happening;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class NothingOverAndOverTest {
@@ -151,5 +153,19 @@ class NothingOverAndOverTest {
         }
         story.keeps(RULE);
         story.suspects(A).violates(RULE, "LeaderSuspected is journaled 31 times in 10 s");
+    }
+
+    @Test
+    void allowsSettingTheSynchronousStandbysToFailEverySecondButNotFaster() {
+        var failed = new Happening.WorkEnded(
+                B,
+                new ServerWork.Count(new Epoch(1), StandbySet.NONE, false),
+                new WorkResult.Counted(new PostgresServer.Outcome.Failed("the disk is full"), Optional.empty()));
+        var story = Story.ofAWholeCluster();
+        for (var second = 10; second < 50; second++) {
+            story.at(second).happens(failed);
+        }
+        story.keeps(RULE);
+        times(16, failed).violates(RULE, "Count fails on pg-test-2 16 times");
     }
 }
