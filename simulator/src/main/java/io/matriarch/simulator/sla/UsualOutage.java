@@ -31,7 +31,9 @@ public enum UsualOutage {
      * One side cannot hear the other. In async mode the primary sends its last failsafe request within 7 s, the acknowledgements bind the
      * standbys for 13 s, and a client needs 4 s to try a host again that has timed out.
      */
-    HALF_ALIVE(24_000, 10_000);
+    HALF_ALIVE(24_000, 10_000),
+    /** In async mode the primary is frozen for up to 12 s before it is thawed or replaced, and a client needs 4 s to try a host again that has timed out. */
+    FROZEN(17_000, 3_000);
 
     private final Duration async;
     private final Duration quorum;
@@ -67,7 +69,8 @@ public enum UsualOutage {
             case VOLUME_SWAPPED -> Optional.of(WITHOUT_DATA);
             case HOST_CRASHED, POWER_LOST, DATA_LOST, WAL_DAMAGED, WAL_MISSING, WAL_EMPTIED, OLDER_COPY ->
                 Optional.of(HOST_GONE);
-            case NODE_CUT_OFF, KILLED_UNDER_LOAD, MACHINE_STALLED, AGENT_BROKEN -> Optional.of(LEASE);
+            case NODE_CUT_OFF, KILLED_UNDER_LOAD, MACHINE_STALLED -> Optional.of(LEASE);
+            case AGENT_BROKEN -> Optional.of(FROZEN);
             case POSTMASTER_HUNG, CONNECTIONS_EXHAUSTED -> Optional.of(HANGING);
             case FSYNC_STALLED -> Optional.of(DISK_STALLED);
             case NODE_HALF_CUT_OFF -> Optional.of(HALF_ALIVE);

@@ -130,4 +130,19 @@ class OutageWithinRtoTest {
                 .singleElement()
                 .satisfies(outage -> assertThat(outage.excluded()).contains("several faults at once"));
     }
+
+    @Test
+    void aFrozenPrimaryMayCostItsWaitAndOneRetryOfAClient() {
+        withoutAnAgentUntil(26).keeps(RULE);
+        withoutAnAgentUntil(28).violates(RULE, "this fault alone is 17000 ms");
+    }
+
+    private static Story withoutAnAgentUntil(int second) {
+        return Story.ofAWholeCluster()
+                .acknowledges(A, 1, 100)
+                .begins(new Fault.AgentBroken(Target.LEADER), A)
+                .at(second)
+                .acknowledges(A, 1, 200)
+                .endsWellUnder(A);
+    }
 }
