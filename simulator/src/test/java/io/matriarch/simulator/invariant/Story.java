@@ -306,6 +306,10 @@ public final class Story {
         return hears(id, 1, Optional.empty(), server(ServerState.CRASHED, Optional.empty(), endOfWal));
     }
 
+    public Story hearsStoppedStandby(InstanceId id, long endOfWal) {
+        return hears(id, 1, Optional.empty(), server(ServerState.STOPPED, Optional.of(ServerRole.STANDBY), endOfWal));
+    }
+
     public Story hearsPrimary(InstanceId id, int epoch, long position) {
         return hears(
                 id,

@@ -141,13 +141,18 @@ record Election(
                             instance.get().spec(),
                             instance.get().task()));
         }
-        if (server.get().state() != ServerState.RUNNING
+        // An operator who forces it takes even that one, where there is no other.
+        var mayLackAnything = mayLackBytes == Long.MAX_VALUE && id.equals(chosen);
+        var mayBeStopped = mayLackAnything
+                && server.get().state() == ServerState.STOPPED
+                && known.entrySet().stream()
+                        .noneMatch(other -> !other.getKey().equals(leader.instance())
+                                && other.getValue().state() == ServerState.RUNNING);
+        if ((server.get().state() != ServerState.RUNNING && !mayBeStopped)
                 || server.get().role().filter(ServerRole.STANDBY::equals).isEmpty()) {
             return Optional.of("its PostgreSQL was %s as %s"
                     .formatted(server.get().state(), server.get().role()));
         }
-        // An operator who forces it takes even that one, where there is no other.
-        var mayLackAnything = mayLackBytes == Long.MAX_VALUE && id.equals(chosen);
         if (isLeftBehind(id) && !mayLackAnything) {
             return Optional.of("it was on timeline %s and the primary on %s"
                     .formatted(server.get().timeline().get(), timeline));

@@ -349,4 +349,19 @@ class TheBestIsPromotedTest {
                         new Evidence.LeaderKeyAbsent(11, decision))
                 .keeps(RULE);
     }
+
+    @Test
+    void letsAnOperatorForceAStoppedStandbyOnlyIfNoneRuns() {
+        stoppedIsChosen(withStandbysAt(100, 100).hearsStoppedStandby(C, 100), true)
+                .keeps(RULE);
+        stoppedIsChosen(withStandbysAt(100, 100).hearsStoppedStandby(C, 100), false)
+                .violates(RULE, "STOPPED");
+        stoppedIsChosen(withStandbysAt(100, 100), true).violates(RULE, "STOPPED");
+    }
+
+    private static Story stoppedIsChosen(Story story, boolean forced) {
+        return story.hearsStoppedStandby(B, 100)
+                .at(20.1)
+                .decides(2, A, B, new Evidence.OrderedByOperator(forced, story.now()));
+    }
 }
