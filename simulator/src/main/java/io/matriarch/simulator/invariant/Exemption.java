@@ -32,7 +32,7 @@ public enum Exemption {
     OPERATOR_CHOSE_A_COPY(Kind.DESIGN_LIMIT, "an operator had to choose between two copies of the data"),
     OPERATOR_DISCARDED_WRITES(Kind.DESIGN_LIMIT, "an operator asked for a rollback, a restore or a forced exit"),
     PRIMARY_WITHOUT_LEASE(Kind.DESIGN_LIMIT, "an adoption or a release lost a primary that no lease fenced"),
-    ONLY_COPY_LOST(Kind.DESIGN_LIMIT, "a rollback lost its fallback before the other members were cloned"),
+    ONLY_COPY_LOST(Kind.DESIGN_LIMIT, "a rollback or a restore lost its primary before another member had its data"),
     NO_SECOND_COPY(Kind.DESIGN_LIMIT, "quorum mode had one member left besides the fallback"),
     HANDS_OFF(Kind.DESIGN_LIMIT, "the synchronous set does not change during pause --hands-off"),
     STANDBY_LOST_IN_RELEASE(Kind.DESIGN_LIMIT, "the synchronous set does not change during a release"),

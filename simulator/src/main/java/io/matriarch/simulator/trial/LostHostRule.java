@@ -3,6 +3,7 @@ package io.matriarch.simulator.trial;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.HandoverEnded;
 import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.upgrade.UpgradeStep;
@@ -26,6 +27,7 @@ final class LostHostRule implements History.Listener {
     private final World world;
     private final List<Hit> hits = new ArrayList<>();
     private boolean fallbackHasRun;
+    private boolean hasRestored;
     private boolean lostNeededStandbyInRelease;
     private long releaseEndedNanos = Long.MAX_VALUE;
     private long helpedNanos = Long.MAX_VALUE;
@@ -54,6 +56,8 @@ final class LostHostRule implements History.Listener {
         } else if (happening instanceof Happening.EventPersisted(var _, var _, var _, HandoverEnded _)
                 && lostNeededStandbyInRelease) {
             releaseEndedNanos = Math.min(releaseEndedNanos, atNanos);
+        } else if (happening instanceof Happening.CommandAnswered(ClusterCommand.Restore _, var accepted, var _)) {
+            hasRestored |= accepted;
         } else if (happening instanceof Happening.BecameWritable became) {
             fallbackHasRun |= world.state()
                     .majorUpgrade()
@@ -129,6 +133,16 @@ final class LostHostRule implements History.Listener {
         if (isPrimaryLost
                 && copies < (state.isQuorum() ? state.instances().size() - 1 : 1)
                 && (MajorUpgrade.isOffline(state) ? !state.isQuorum() : fallbackHasRun)) {
+            return Optional.of(Exemption.ONLY_COPY_LOST);
+        }
+        if (isPrimaryLost
+                && hasRestored
+                && world.all().stream()
+                        .filter(node -> node.isUp())
+                        .flatMap(node -> node.postgres().files().directory().stream())
+                        .allMatch(data -> data.timeline()
+                                        .compareTo(state.leader().orElseThrow().timeline())
+                                < 0)) {
             return Optional.of(Exemption.ONLY_COPY_LOST);
         }
         var keepsFallback = state.majorUpgrade()
