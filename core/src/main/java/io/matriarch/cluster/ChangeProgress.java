@@ -355,7 +355,10 @@ final class ChangeProgress {
         if (damage.isPresent()) {
             return abandon(change, change.to() + " has " + damage.get().sentence());
         }
-        if (Streaming.isConfirmed(state, seen, change.to())) {
+        // The last report of a host that has just been lost still says that it streams.
+        if (Streaming.isConfirmed(state, seen, change.to())
+                && seen.node(change.to())
+                        .reportedAfter(now.minus(timings.silence().multipliedBy(2)))) {
             var events = drain(change)
                     .then(
                             List.of(new SwitchoverPrepared(change.operation(), change.from(), now)),
