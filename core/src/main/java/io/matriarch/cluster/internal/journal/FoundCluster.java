@@ -196,8 +196,11 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
                 highestEpoch,
                 system,
                 timeline,
-                upstream.isPresent() && !ForcedAdoption.mayPrecede(epoch)
-                        ? Optional.empty()
+                upstream.isPresent()
+                                && !ForcedAdoption.mayPrecede(
+                                        epoch) // A member may keep the data of an earlier promotion, whose number must
+                        // not be used again.
+                        ? highestTimeline(system).filter(highest -> highest.compareTo(timeline) > 0)
                         : spentTimeline(leader, highestEpoch.value(), system, timeline),
                 state.settings().rpoBytes() == 0 && upstream.isEmpty()
                         ? nextStandbys(leader, system, timeline)
