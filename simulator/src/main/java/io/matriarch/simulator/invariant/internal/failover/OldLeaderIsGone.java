@@ -1,10 +1,10 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
 import io.matriarch.node.NodeConnector.FenceOutcome;
-import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
+import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -64,6 +64,7 @@ public final class OldLeaderIsGone implements Checker {
     private final Verdicts verdicts;
     private final Decisions decisions;
     private final Set<InstanceId> fenced = new TreeSet<>();
+    private Epoch switchoverEpoch = Epoch.NONE;
     private long orchestratorSince;
 
     public OldLeaderIsGone(Scene scene, Verdicts verdicts) {
@@ -109,6 +110,8 @@ public final class OldLeaderIsGone implements Checker {
             decisions.on(atNanos, persisted.event());
             if (persisted.event() instanceof RevocationStarted started) {
                 judge(atNanos, persisted.writer(), started);
+            } else if (persisted.event() instanceof SwitchoverStarted started) {
+                switchoverEpoch = started.epoch();
             } else if (persisted.event() instanceof SwitchoverLeaderStopped stopped) {
                 judge(atNanos, stopped);
             } else if (persisted.event() instanceof FailoverStarted started
@@ -121,8 +124,9 @@ public final class OldLeaderIsGone implements Checker {
     }
 
     private void judge(long atNanos, SwitchoverLeaderStopped stopped) {
-        var epoch = scene.journal().map(ClusterState::epoch).orElse(Epoch.NONE);
-        if (scene.pledgedBy(stopped.from()).isBefore(epoch) || scene.writable().contains(stopped.from())) {
+        // The journal can have a later epoch, of a change that was aborted before any agent heard of it.
+        if (scene.pledgedBy(stopped.from()).isBefore(switchoverEpoch)
+                || scene.writable().contains(stopped.from())) {
             violated(
                     atNanos,
                     "%s is recorded as stopped for a switchover, but may accept writes again"
