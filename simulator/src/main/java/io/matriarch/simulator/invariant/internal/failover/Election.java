@@ -147,9 +147,14 @@ record Election(
                 && server.get().state() == ServerState.STOPPED
                 && known.entrySet().stream()
                         .noneMatch(other -> !other.getKey().equals(leader.instance())
-                                && other.getValue().state() == ServerState.RUNNING);
-        if ((server.get().state() != ServerState.RUNNING && !mayBeStopped)
-                || server.get().role().filter(ServerRole.STANDBY::equals).isEmpty()) {
+                                && other.getValue().state() == ServerState.RUNNING
+                                && surelyThere.test(other.getKey()));
+        if (!mayBeStopped
+                && (server.get().state() != ServerState.RUNNING
+                        || server.get()
+                                .role()
+                                .filter(ServerRole.STANDBY::equals)
+                                .isEmpty())) {
             return Optional.of("its PostgreSQL was %s as %s"
                     .formatted(server.get().state(), server.get().role()));
         }

@@ -16,6 +16,7 @@ import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
@@ -71,6 +72,9 @@ public final class TheBestIsPromoted implements Checker {
     private static final long SWITCHOVER_MAY_LACK = 16L << 20;
 
     private static final Lsn NOWHERE = new Lsn(Long.MAX_VALUE);
+
+    /** Timeline numbers begin again with a major upgrade, so what its primary has written before says nothing about them. */
+    private Epoch upgradedIn = Epoch.NONE;
 
     private final Scene scene;
     private final Verdicts verdicts;
@@ -209,11 +213,14 @@ public final class TheBestIsPromoted implements Checker {
                                 ? serverOf(word.report())
                                 : word.report().postgres()));
         // A primary with damaged WAL cannot be restarted instead, so only pg_rpo bounds what its successor lacks.
-        var isDamaged = Optional.ofNullable(
-                        scene.hearsay().known(orchestrator, moment).get(leader.instance()))
-                .flatMap(word -> word.report().storage())
-                .flatMap(StorageReport::damage)
-                .isPresent();
+        var isDamaged =
+                Optional.ofNullable(scene.hearsay().known(orchestrator, moment).get(leader.instance()))
+                                .flatMap(word -> word.report().storage())
+                                .flatMap(StorageReport::damage)
+                                .isPresent()
+                        || scene.troubles().all().stream()
+                                .anyMatch(trouble ->
+                                        trouble.fault() instanceof Fault.OlderCopy && trouble.hits(leader.instance()));
         return new Election(
                 scene.journal().orElseThrow(),
                 leader,
@@ -253,6 +260,9 @@ public final class TheBestIsPromoted implements Checker {
     private void remember(ClusterEvent event) {
         if (scene.forks().hasForked() && !scene.forks().isByAgent()) {
             return;
+        }
+        if (event instanceof MajorUpgradeAdvanced next && next.primary().isPresent()) {
+            upgradedIn = next.epoch();
         }
         if (event instanceof FailoverAbandoned abandoned) {
             if (scene.journal()
@@ -395,7 +405,9 @@ public final class TheBestIsPromoted implements Checker {
     /** The timeline that it really wrote, once that could be heard, whatever was made of it in the journal. */
     private Timeline timelineOf(Leadership leader, String orchestrator) {
         var writing = scene.lineage().writing(leader.instance());
-        return writing != null && hasSaidToBeOn(writing.timeline(), leader.instance(), orchestrator)
+        return writing != null
+                        && !leader.epoch().equals(upgradedIn)
+                        && hasSaidToBeOn(writing.timeline(), leader.instance(), orchestrator)
                 ? writing.timeline()
                 : leader.timeline();
     }
