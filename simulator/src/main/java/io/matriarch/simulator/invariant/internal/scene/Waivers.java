@@ -3,6 +3,7 @@ package io.matriarch.simulator.invariant.internal.scene;
 import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.simulator.history.Happening;
@@ -27,6 +28,8 @@ public final class Waivers {
             case Happening.DeadlineWaived(var instance, var on) when on -> waived.add(instance);
             case Happening.DeadlineWaived(var instance, var _) -> waived.remove(instance);
             case Happening.ServerEnded(var instance, var _) -> waived.remove(instance);
+            // A release ends the watchdog processes.
+            case Happening.EventPersisted(var _, var _, var _, ClusterRemoved _) -> waived.clear();
             case Happening.StandbysRecorded(var next, var _) -> record = next;
             case Happening.KeyTaken taken -> lastHolder = taken.holder();
             default -> {}
