@@ -1,5 +1,6 @@
 package io.matriarch.simulator.invariant.internal.wal;
 
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.BecameWritable;
@@ -72,6 +73,7 @@ public final class WalIsKept implements Checker {
         if (scene.agentSinceNanos(leader)
                         .filter(since -> atNanos - since >= SOON_NANOS)
                         .isEmpty()
+                || scene.journal().flatMap(ClusterState::handsOff).orElse(false)
                 || scene.troubles().felt(atNanos, SOON_NANOS).stream().anyMatch(trouble -> trouble.hits(leader))) {
             judgedNanos = atNanos + SOON_NANOS;
         } else {
