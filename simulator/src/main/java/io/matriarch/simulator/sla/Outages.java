@@ -4,6 +4,8 @@ import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverEnded;
@@ -11,11 +13,15 @@ import io.matriarch.protocol.event.HandoverStarted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.MajorUpgradeEnded;
+import io.matriarch.protocol.event.MajorUpgradeStarted;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.BecameWritable;
 import io.matriarch.simulator.history.Happening.CommandGiven;
@@ -71,10 +77,10 @@ public final class Outages {
     /** The same when the last write was acknowledged. */
     private boolean askedNobody;
 
-    /** Whether a release runs, and whether one did at the last write. It suspends failover, so O3 judges that outage. */
-    private boolean isReleasing;
+    /** Whether an operation runs that suspends failover or stops the cluster, and whether one did at the last write. O3 judges that outage. */
+    private boolean isSuspended;
 
-    private boolean wasReleasing;
+    private boolean wasSuspended;
 
     /** A step on the way back to writes. */
     private record Mark(Step step, String who, long atNanos) {}
@@ -133,9 +139,7 @@ public final class Outages {
     }
 
     private void onEvent(long atNanos, ClusterEvent event) {
-        isReleasing =
-                (event instanceof HandoverStarted started && !started.kind().adopts())
-                        || (isReleasing && !(event instanceof HandoverEnded));
+        isSuspended = suspends(event) || (isSuspended && !endsSuspension(event));
         if (event instanceof SwitchoverStarted || event instanceof LeaderSuspected) {
             marks.add(new Mark(Step.NOTICED, "", atNanos));
         } else if (event instanceof SwitchoverCompleted
@@ -150,6 +154,19 @@ public final class Outages {
         }
     }
 
+    private static boolean suspends(ClusterEvent event) {
+        return (event instanceof HandoverStarted started && !started.kind().adopts())
+                || event instanceof ClusterRemovalStarted
+                || event instanceof MajorUpgradeStarted;
+    }
+
+    private static boolean endsSuspension(ClusterEvent event) {
+        return event instanceof HandoverEnded
+                || event instanceof ClusterRegistered
+                || event instanceof MajorUpgradeEnded
+                || (event instanceof MajorUpgradeAdvanced next && next.phase() == UpgradePhase.ANALYZING);
+    }
+
     private void onAcknowledged(long atNanos, InstanceId by) {
         if (built && (atNanos - lastAcknowledgedNanos > LEAST_NANOS || hasTakenOver(by))) {
             all.add(split(atNanos, by.value()));
@@ -157,7 +174,7 @@ public final class Outages {
         lastAcknowledgedNanos = atNanos;
         lastBy = by;
         askedNobody = asksNobody;
-        wasReleasing = isReleasing;
+        wasSuspended = isSuspended;
         if (!marks.isEmpty()) {
             forget();
         }
@@ -205,7 +222,7 @@ public final class Outages {
                 Duration.ofNanos(writable - fenced),
                 Duration.ofNanos(endNanos - writable),
                 scope.exclusion(from, endNanos)
-                        .or(() -> Optional.of(Scope.IN_OPERATION).filter(_ -> wasReleasing))
+                        .or(() -> Optional.of(Scope.IN_OPERATION).filter(_ -> wasSuspended))
                         .or(() -> askedNobody ? Optional.of(NOBODY_ASKED) : Optional.empty()));
     }
 
