@@ -3,6 +3,7 @@ package io.matriarch.simulator.trial;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.HandoverEnded;
 import io.matriarch.protocol.event.HandoverStep;
@@ -28,6 +29,8 @@ final class LostHostRule implements History.Listener {
     private final List<Hit> hits = new ArrayList<>();
     private boolean fallbackHasRun;
     private boolean hasRestored;
+    private boolean hasAbortedAnAdoption;
+    private boolean mayCommitAlone;
     private boolean lostNeededStandbyInRelease;
     private long releaseEndedNanos = Long.MAX_VALUE;
     private long helpedNanos = Long.MAX_VALUE;
@@ -58,6 +61,13 @@ final class LostHostRule implements History.Listener {
             releaseEndedNanos = Math.min(releaseEndedNanos, atNanos);
         } else if (happening instanceof Happening.CommandAnswered(ClusterCommand.Restore _, var accepted, var _)) {
             hasRestored |= accepted;
+        } else if (happening instanceof Happening.CommandGiven(ClusterCommand.Resume _)) {
+            hasAbortedAnAdoption |= world.state()
+                    .handover()
+                    .filter(handover -> handover.kind().adopts())
+                    .isPresent();
+        } else if (happening instanceof Happening.StandbysRecorded recorded) {
+            mayCommitAlone = recorded.record().inForce().contains(StandbySet.NONE);
         } else if (happening instanceof Happening.BecameWritable became) {
             fallbackHasRun |= world.state()
                     .majorUpgrade()
@@ -144,6 +154,9 @@ final class LostHostRule implements History.Listener {
                                         .compareTo(state.leader().orElseThrow().timeline())
                                 < 0)) {
             return Optional.of(Exemption.ONLY_COPY_LOST);
+        }
+        if (isPrimaryLost && hasAbortedAnAdoption && state.isQuorum() && mayCommitAlone) {
+            return Optional.of(Exemption.NO_SYNCHRONOUS_SET);
         }
         var keepsFallback = state.majorUpgrade()
                 .filter(upgrade -> upgrade.phase().mayRollBack()
