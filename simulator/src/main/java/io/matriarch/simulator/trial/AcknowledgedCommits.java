@@ -182,8 +182,13 @@ final class AcknowledgedCommits {
         var former = candidates.stream()
                 .filter(id -> site.nodes.containsKey(id) && !id.equals(started.to()))
                 .toList();
+        // Without the predecessor's data, a forced failover has no bound, and gives up all of its cluster's history.
+        var isUnbounded = isForced(started.evidence())
+                && from.filter(node -> node.postgres().files().directory().isEmpty())
+                        .isPresent();
         var theirs = commits.stream()
                 .filter(commit -> former.contains(commit.writer)
+                        || (isUnbounded && commit.site == site)
                         || from.filter(commit::isOn).isPresent());
         var mayLose = site.bounds.rpoBytes() > 0 || isForced(started.evidence());
         giveUpLeftOut(site, to);
