@@ -34,7 +34,7 @@ import java.util.TreeSet;
 public final class DataIsNeverDeletedUnreplaced implements Checker {
 
     private static final String RECONNECTS_UNCHECKED =
-            "a standby reconnected by itself after a reinit of its standby leader";
+            "a member of a standby cluster reconnected by itself to another timeline of the same number";
 
     private final Scene scene;
     private final Verdicts verdicts;
@@ -91,7 +91,9 @@ public final class DataIsNeverDeletedUnreplaced implements Checker {
                         "the rewind of %s discards WAL from %s to %s"
                                 .formatted(discarded.instance(), discarded.from(), discarded.to()));
             }
-        } else if (happening instanceof ForksMixed mixed && mixed.upstream().equals(leftBehind.get(mixed.instance()))) {
+        } else if (happening instanceof ForksMixed mixed
+                && (mixed.upstream().equals(leftBehind.get(mixed.instance()))
+                        || !mixed.upstream().cluster().equals(mixed.instance().cluster()))) {
             verdicts.excused(Invariant.DATA_IS_NEVER_DELETED_UNREPLACED, RECONNECTS_UNCHECKED);
         } else if (happening instanceof ForksMixed(var instance, var upstream, var timeline)) {
             violated(
