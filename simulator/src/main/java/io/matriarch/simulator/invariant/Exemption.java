@@ -34,7 +34,8 @@ public enum Exemption {
     PRIMARY_WITHOUT_LEASE(Kind.DESIGN_LIMIT, "an adoption or a release lost a primary that no lease fenced"),
     ONLY_COPY_LOST(Kind.DESIGN_LIMIT, "a rollback or a restore lost its primary before another member had its data"),
     NO_SYNCHRONOUS_SET(
-            Kind.DESIGN_LIMIT, "an aborted adoption lost its primary before the synchronous set was in force"),
+            Kind.DESIGN_LIMIT,
+            "an aborted adoption or a major upgrade lost its primary before the new synchronous set was in force"),
     NO_SECOND_COPY(Kind.DESIGN_LIMIT, "quorum mode had one member left besides the fallback"),
     HANDS_OFF(Kind.DESIGN_LIMIT, "the synchronous set does not change during pause --hands-off"),
     STANDBY_LOST_IN_RELEASE(Kind.DESIGN_LIMIT, "the synchronous set does not change during a release"),

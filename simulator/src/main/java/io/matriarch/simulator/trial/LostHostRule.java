@@ -3,10 +3,10 @@ package io.matriarch.simulator.trial;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.MajorUpgrade;
-import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.HandoverEnded;
 import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
@@ -30,7 +30,7 @@ final class LostHostRule implements History.Listener {
     private boolean fallbackHasRun;
     private boolean hasRestored;
     private boolean hasAbortedAnAdoption;
-    private boolean mayCommitAlone;
+    private boolean isSetChanging;
     private boolean lostNeededStandbyInRelease;
     private long releaseEndedNanos = Long.MAX_VALUE;
     private long helpedNanos = Long.MAX_VALUE;
@@ -67,7 +67,7 @@ final class LostHostRule implements History.Listener {
                     .filter(handover -> handover.kind().adopts())
                     .isPresent();
         } else if (happening instanceof Happening.StandbysRecorded recorded) {
-            mayCommitAlone = recorded.record().inForce().contains(StandbySet.NONE);
+            isSetChanging = !recorded.record().former().isEmpty();
         } else if (happening instanceof Happening.BecameWritable became) {
             fallbackHasRun |= world.state()
                     .majorUpgrade()
@@ -155,7 +155,13 @@ final class LostHostRule implements History.Listener {
                                 < 0)) {
             return Optional.of(Exemption.ONLY_COPY_LOST);
         }
-        if (isPrimaryLost && hasAbortedAnAdoption && state.isQuorum() && mayCommitAlone) {
+        if (isPrimaryLost
+                && state.isQuorum()
+                && isSetChanging
+                && (hasAbortedAnAdoption
+                        || state.majorUpgrade()
+                                .filter(upgrade -> upgrade.phase() == UpgradePhase.ANALYZING)
+                                .isPresent())) {
             return Optional.of(Exemption.NO_SYNCHRONOUS_SET);
         }
         var keepsFallback = state.majorUpgrade()
