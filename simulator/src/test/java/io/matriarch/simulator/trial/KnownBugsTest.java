@@ -67,6 +67,9 @@ class KnownBugsTest {
             // The hosts stay away for 150 s, so the wait ends without them.
             case "standbys-lost-in-a-release" ->
                 assertThat(run.longestOutageSeconds()).isBetween(61L, 90L);
+            case "promoted-site-loses-its-primary" ->
+                assertThat(run.result().violations())
+                        .anySatisfy(found -> assertThat(found.toString()).contains("site-switch/promoting"));
             case "reinit-of-a-standby-leader" -> assertExemption(run, "reconnected by itself to another timeline");
             default -> throw new AssertionError("add a case that checks the bug of " + name);
         }
