@@ -44,7 +44,7 @@ final class OwnStall {
         return false;
     }
 
-    /** True once after each stall. */
+    /** True once after each stall, and after a write that took as long. */
     boolean takeStall() {
         var stalled = isUnhandled;
         isUnhandled = false;
@@ -53,6 +53,7 @@ final class OwnStall {
 
     /** A write to the journal may take long, and the actor has its own way to catch up after that. */
     void wrote(Instant now) {
+        isUnhandled |= ranAt.isBefore(now.minus(NOTICEABLE));
         ranAt = now;
     }
 

@@ -16,6 +16,15 @@ final class DiscardMutants {
     static List<Mutant> all() {
         return List.of(
                 mutant(
+                        "kept-timeline-not-spent",
+                        "the adoption of a standby cluster overlooks the later timeline of a member that keeps its data",
+                        "adopted-standby-cluster-reuses-a-timeline",
+                        Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
+                        Mutation.callYields(
+                                "cluster.internal.journal.FoundCluster#adopted",
+                                "cluster.internal.journal.FoundCluster#highestTimeline",
+                                Constants.EMPTY)),
+                mutant(
                         "promotion-gives-up-a-left-out-timeline",
                         "a promotion takes the timeline of a member that was left out for one of the upstream",
                         "promotion-after-a-primary-was-left-out",
