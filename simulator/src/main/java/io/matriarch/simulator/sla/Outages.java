@@ -15,7 +15,6 @@ import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.MajorUpgradeEnded;
-import io.matriarch.protocol.event.MajorUpgradeStarted;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -140,6 +139,7 @@ public final class Outages {
 
     private void onEvent(long atNanos, ClusterEvent event) {
         isSuspended = suspends(event) || (isSuspended && !endsSuspension(event));
+        wasSuspended |= event instanceof MajorUpgradeAdvanced next && next.phase() == UpgradePhase.STOPPING;
         if (event instanceof SwitchoverStarted || event instanceof LeaderSuspected) {
             marks.add(new Mark(Step.NOTICED, "", atNanos));
         } else if (event instanceof SwitchoverCompleted
@@ -157,14 +157,14 @@ public final class Outages {
     private static boolean suspends(ClusterEvent event) {
         return (event instanceof HandoverStarted started && !started.kind().adopts())
                 || event instanceof ClusterRemovalStarted
-                || event instanceof MajorUpgradeStarted;
+                || (event instanceof MajorUpgradeAdvanced next && next.phase() == UpgradePhase.STOPPING);
     }
 
     private static boolean endsSuspension(ClusterEvent event) {
         return event instanceof HandoverEnded
                 || event instanceof ClusterRegistered
                 || event instanceof MajorUpgradeEnded
-                || (event instanceof MajorUpgradeAdvanced next && next.phase() == UpgradePhase.ANALYZING);
+                || (event instanceof MajorUpgradeAdvanced next && !next.phase().isOffline());
     }
 
     private void onAcknowledged(long atNanos, InstanceId by) {

@@ -4,8 +4,10 @@ import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverEnded;
 import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.simulator.fault.Fault;
@@ -59,8 +61,10 @@ final class LostHostRule implements History.Listener {
         } else if (happening instanceof Happening.EventPersisted(var _, var _, var _, HandoverEnded _)
                 && lostNeededStandbyInRelease) {
             releaseEndedNanos = Math.min(releaseEndedNanos, atNanos);
-        } else if (happening instanceof Happening.CommandAnswered(ClusterCommand.Restore _, var accepted, var _)) {
-            hasRestored |= accepted;
+        } else if (happening instanceof Happening.EventPersisted(var _, var _, var _, FailoverStarted started)) {
+            hasRestored = started.restored().isPresent();
+        } else if (happening instanceof Happening.EventPersisted(var _, var _, var _, InstanceJoined _)) {
+            hasRestored = false;
         } else if (happening instanceof Happening.CommandGiven(ClusterCommand.Resume _)) {
             hasAbortedAnAdoption |= world.state()
                     .handover()
@@ -68,6 +72,7 @@ final class LostHostRule implements History.Listener {
                     .isPresent();
         } else if (happening instanceof Happening.StandbysRecorded recorded) {
             isSetChanging = !recorded.record().former().isEmpty();
+            hasAbortedAnAdoption &= isSetChanging;
         } else if (happening instanceof Happening.BecameWritable became) {
             fallbackHasRun |= world.state()
                     .majorUpgrade()

@@ -76,6 +76,8 @@ public final class TheBestIsPromoted implements Checker {
     /** Timeline numbers begin again with a major upgrade, so what its primary has written before says nothing about them. */
     private Epoch upgradedIn = Epoch.NONE;
 
+    private long leadingSinceNanos;
+
     private final Scene scene;
     private final Verdicts verdicts;
     private final Map<InstanceId, Epoch> keys = new HashMap<>();
@@ -219,8 +221,9 @@ public final class TheBestIsPromoted implements Checker {
                                 .flatMap(StorageReport::damage)
                                 .isPresent()
                         || scene.troubles().all().stream()
-                                .anyMatch(trouble ->
-                                        trouble.fault() instanceof Fault.OlderCopy && trouble.hits(leader.instance()));
+                                .anyMatch(trouble -> trouble.fault() instanceof Fault.OlderCopy
+                                        && trouble.hits(leader.instance())
+                                        && trouble.beganNanos() >= leadingSinceNanos);
         return new Election(
                 scene.journal().orElseThrow(),
                 leader,
@@ -260,6 +263,9 @@ public final class TheBestIsPromoted implements Checker {
     private void remember(ClusterEvent event) {
         if (scene.forks().hasForked() && !scene.forks().isByAgent()) {
             return;
+        }
+        if (event instanceof FailoverCompleted || event instanceof SwitchoverCompleted) {
+            leadingSinceNanos = decisions.lastNanos();
         }
         if (event instanceof MajorUpgradeAdvanced next && next.primary().isPresent()) {
             upgradedIn = next.epoch();

@@ -5,6 +5,7 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.BecameWritable;
@@ -92,8 +93,7 @@ public final class DataIsNeverDeletedUnreplaced implements Checker {
                                 .formatted(discarded.instance(), discarded.from(), discarded.to()));
             }
         } else if (happening instanceof ForksMixed mixed
-                && (mixed.upstream().equals(leftBehind.get(mixed.instance()))
-                        || !mixed.upstream().cluster().equals(mixed.instance().cluster()))) {
+                && (mixed.upstream().equals(leftBehind.get(mixed.instance())) || isOfAnIndependentUpstream(mixed))) {
             verdicts.excused(Invariant.DATA_IS_NEVER_DELETED_UNREPLACED, RECONNECTS_UNCHECKED);
         } else if (happening instanceof ForksMixed(var instance, var upstream, var timeline)) {
             violated(
@@ -146,5 +146,15 @@ public final class DataIsNeverDeletedUnreplaced implements Checker {
 
     private void violated(long atNanos, String what) {
         verdicts.violated(Invariant.DATA_IS_NEVER_DELETED_UNREPLACED, atNanos, what);
+    }
+
+    /** The other site of a pair is no such upstream: there Matriarch chooses the numbers. */
+    private boolean isOfAnIndependentUpstream(ForksMixed mixed) {
+        return !mixed.upstream().cluster().equals(mixed.instance().cluster())
+                && scene.journal()
+                        .filter(state -> state.isStandby()
+                                && state.isLedBy(mixed.instance())
+                                && !SitePair.isIn(state.settings()))
+                        .isPresent();
     }
 }
