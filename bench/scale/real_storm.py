@@ -4,14 +4,14 @@ import contextlib
 import os
 import signal
 import statistics
+import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import psycopg2
 
 from compare import say
-from harness.commands import LabError
+from harness.commands import LabError, wait_until
 from scale import fleet
 from scale.fleet import Cluster
 from scale.report import Run
@@ -39,6 +39,13 @@ def first_commit(cluster: Cluster, address: str, promoted: dict[str, list[float]
             promoted[cluster.name].append(time.monotonic())
         except psycopg2.Error:
             time.sleep(0.1)
+
+
+def is_primary(address: str) -> bool:
+    with contextlib.closing(connect(address)) as session:
+        cursor = session.cursor()
+        cursor.execute("SELECT NOT pg_is_in_recovery()")
+        return bool(cursor.fetchone() == (True,))
 
 
 def processes_in(directory: Path) -> list[int]:
@@ -77,22 +84,23 @@ def play(servers: Servers, run: Run, idle_s: int) -> None:
     say(f"{run.title}: storm")
     victims = [pid for cluster in clusters for pid in processes_in(servers.directory / "nodes" / cluster.primary)]
     promoted: dict[str, list[float]] = {cluster.name: [] for cluster in clusters}
-    with ThreadPoolExecutor(2 * len(clusters)) as clients:
-        tries = [clients.submit(first_commit, each, at, promoted) for each in clusters for at in each.addresses[1:]]
-        time.sleep(5)
-        began = time.monotonic()
-        orchestrator.kill()
-        servers.lose_primaries(clusters)
-        for sent in (signal.SIGSTOP, signal.SIGKILL):
-            for pid in victims:
-                with contextlib.suppress(ProcessLookupError):
-                    os.kill(pid, sent)
-        for each in tries:
-            each.result()
-    if failed := [name for name, commits in promoted.items() if len(commits) != 1]:
+    for each in clusters:
+        for address in each.addresses[1:]:
+            threading.Thread(target=first_commit, args=(each, address, promoted), daemon=True).start()
+    time.sleep(5)
+    if any(promoted.values()):
+        raise LabError("a cluster has failed over before the storm; this machine is too busy for so many")
+    began = time.monotonic()
+    orchestrator.kill()
+    servers.lose_primaries(clusters)
+    for sent in (signal.SIGSTOP, signal.SIGKILL):
+        for pid in victims:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, sent)
+    wait_until(lambda: all(promoted.values()), TIMEOUT_S, 0.5)
+    if failed := [c.name for c in clusters if not promoted[c.name] or sum(map(is_primary, c.addresses[1:])) != 1]:
         raise LabError(f"{len(failed)} clusters have no new primary after {TIMEOUT_S} s, or two, such as {failed[0]}")
     run.figures["storm_size"] = len(clusters)
     for mode in {cluster.mode for cluster in clusters}:
         outages = [promoted[cluster.name][0] - began for cluster in clusters if cluster.mode == mode]
         run.figures[f"{mode}_median_s"], run.figures[f"{mode}_longest_s"] = statistics.median(outages), max(outages)
-    run.figures["load_average"] = os.getloadavg()[0]
