@@ -95,7 +95,7 @@ final class StatesReferenceTest {
             case CONNECTIONS_EXHAUSTED -> "New clients are refused. Open sessions go on.";
             case DISK_NEARLY_FULL -> "There is still time to [free space](storage.md#a-filling-disk).";
             case FAR_BEHIND -> "Queries on this standby see old data.";
-            case OUT_OF_REACH_OF_ETCD -> "The standby could not take the leader key.";
+            case OUT_OF_REACH_OF_ETCD -> "A standby needs etcd to become primary. Check its connection to etcd.";
             case WITHOUT_ETCD -> "The primary's lease has expired, and it goes on accepting writes.";
             case COMMITS_HELD ->
                 "An asynchronous primary holds commits back, so that no failover can lose more than `pg_rpo`.";

@@ -26,7 +26,7 @@ final class InventoryFieldsReferenceTest {
         state | `create` | `absent` [drops the role, once](inventory.md#drops).
         pgbouncer | `true` | Whether PgBouncer is given its password.
         pool_mode | the database's | `transaction`, `session` or `statement`.
-        pool_connlimit |  | The most connections that PgBouncer opens for this role, in all databases together. See [services.md](services.md).
+        pool_connlimit |  | The most connections that each of a host's two PgBouncers opens for this role, in all databases together. See [services.md](services.md).
         """;
 
     private static final String DATABASES = """
@@ -51,8 +51,8 @@ final class InventoryFieldsReferenceTest {
         pool_size | `32` | The connections that PgBouncer opens for each role in this database.
         pool_size_min |  | The connections of a pool that PgBouncer keeps open.
         pool_reserve, pool_size_reserve | `32` | Further connections for clients that have waited for a second. The two names mean the same.
-        pool_connlimit, pool_max_db_conn | a share of `max_connections` | The most connections that PgBouncer opens to this database, for all roles together. The two names mean the same.
-        pool_auth_user |  | The role with which PgBouncer looks up the passwords of undeclared roles. It must be in `pg_users`, with a plain-text password.
+        pool_connlimit, pool_max_db_conn | none, or a share of `max_connections` with `pgbouncer_limit_pools` | The most connections that each of a host's two PgBouncers opens to this database, for all roles together. The two names mean the same.
+        pool_auth_user |  | With `pgbouncer_auth_query: true`, the role with which PgBouncer looks up the passwords of undeclared roles, in place of `dbuser_monitor`. It must be in `pg_users`, with a plain-text password.
         """;
 
     private static final String RULES = """
@@ -67,7 +67,7 @@ final class InventoryFieldsReferenceTest {
 
     private static final String SERVICES = """
         name, port | required | A service with the name of a default one replaces it.
-        ip | `*` | The address on which HAProxy listens for it.
+        ip | `*` | The address on which HAProxy listens for it. `*` means the host's address in the inventory and any virtual IP, not all interfaces.
         dest | `default` | `postgres`, `pgbouncer`, a port number, or `default` for `pg_default_service_dest`.
         check | `/` | The agent's health check, such as `/primary` or `/replica?lag=16MB`.
         selector | `[]` | A JMESPath expression that selects the members; `[]` selects all.
@@ -81,7 +81,7 @@ final class InventoryFieldsReferenceTest {
     private static final String RECOVERY = """
         cluster | `pg_cluster` | The cluster whose backup is restored.
         time, lsn, xid, name |  | The recovery target; at most one of them. Without any, all archived WAL is replayed.
-        exclusive | `false` | Stop just before the target.
+        exclusive | `false` | Stop just before a `time`, `lsn` or `xid`. It is refused with other targets.
         type | `default` | `immediate` stops at the end of the backup.
         set | `latest` | The label of a backup.
         timeline | `latest` | The number of a timeline.

@@ -64,7 +64,7 @@ public record NamedSetting<T>(
     public static final NamedSetting<Duration> FAILOVER_DELAY = declare(
             "pg_failover_delay",
             "0",
-            "How long an unreachable primary is waited for; at most `pg_rto` less a promotion, which is 20s by default.",
+            "How long an unreachable primary is waited for; at most 20s with the default `pg_rto`, which reserves 10s for the promotion.",
             "a time in whole seconds that fits into pg_rto, such as 5 or 5s",
             text -> between(Duration.ZERO, Duration.ofHours(1)).apply(text).filter(time -> time.toMillisPart() == 0));
 
@@ -270,7 +270,7 @@ public record NamedSetting<T>(
     public static final NamedSetting<String> DEFAULTS = declare(
             "pg_defaults",
             "",
-            "Whose defaults apply: `matriarch`, `pigsty`, or `none` as before 0.4.0. If not set, a new cluster has `matriarch`, and one that never had the key stays as it is.",
+            "Whose defaults apply: `matriarch`, `pigsty`, or `none`. If not set, a new cluster has `matriarch`, and one that never had the key stays as it is.",
             "matriarch, pigsty or none",
             matching("matriarch|pigsty|none"));
 

@@ -35,7 +35,7 @@ public abstract class PlannedCommand extends ChangeCommand {
 
     @Option(
             names = "--dry-run",
-            description = "Show the plan, and change nothing. Exits with 1 if the command would be refused.")
+            description = "Show the plan, and do not carry it out. Exits with 1 if the command would be refused.")
     private boolean dryRun;
 
     @Option(
