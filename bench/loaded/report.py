@@ -75,9 +75,6 @@ def summarize(systems: Mapping[str, Measurements], faults: Mapping[str, str]) ->
         for driver in sorted({driver for own in runs.values() for run in own for driver in run.driver_outages_s}):
             values = {system: [run.driver_outages_s.get(driver) for run in own] for system, own in runs.items()}
             rows.append(row(f"{name}: outage for {driver}, s", 2, values, "lower"))
-        if fault == "host":
-            values = {system: [run.rejoin_s for run in own] for system, own in runs.items()}
-            rows.append(row(f"{name}: from its boot until it streams, s", 1, values, "lower"))
     for attribute, title, decimals, better in (
         ("outage_s", "outage, s", 2, "lower"),
         ("application_outage_s", "outage for a libpq client, s", 2, "lower"),
@@ -92,6 +89,9 @@ def summarize(systems: Mapping[str, Measurements], faults: Mapping[str, str]) ->
             }
             if attribute != "lost_bytes" or any(map(any, values.values())):
                 rows.append(row(f"{name}: {title}", decimals, values, better))
+    if "host" in faults:
+        values = {name: [run.rejoin_s for run in each.runs if run.fault == "host"] for name, each in systems.items()}
+        rows.append(row(f"{faults['host']}: from its boot until it streams, s", 1, values, "lower"))
     rows.append(row("steady TPS", 0, {system: each.tps for system, each in systems.items()}, "higher"))
     rows.append(row("TPS around the faults", 0, {system: each.fault_tps for system, each in systems.items()}))
     # A system that never ran under load has no figure, rather than 0.
