@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -280,6 +281,9 @@ final class MonitoringSystemIT {
 
     /** An agent would kill a second primary at once, so the host runs only PostgreSQL and the exporter. It is down afterwards. */
     private void promoteByHand(int host) {
+        var directory = shop.home(host).resolve("postgres-exporter");
+        var process = AdoptionLab.read(directory.resolve("process")).split(" ", 2)[0];
+        var command = AdoptionLab.read(Path.of("/proc", process, "cmdline"));
         lab.crash(host);
         lab.shell(
                 host,
@@ -287,16 +291,12 @@ final class MonitoringSystemIT {
                         .formatted(shop.home(host), AdoptionLab.BIN));
         execute(shop, host, "select from pg_promote()");
         execute(shop, host, "set synchronous_commit = local; create table stray ()");
-        var directory = shop.home(host).resolve("postgres-exporter");
         var exporter = new ArrayList<>(lab.on(host, "env", "-C", directory.toString()));
         AdoptionLab.read(directory.resolve("environment")).lines().forEach(exporter::add);
-        exporter.addAll(List.of(
-                EXPORTERS + "/bin/prometheus-postgres-exporter",
-                "--web.listen-address=%s:9630".formatted(lab.address(host)),
-                "--extend.query-path=queries.yml",
-                "--no-collector.database",
-                "--no-collector.stat_user_tables",
-                "--no-collector.statio_user_tables"));
+        exporter.add(EXPORTERS + "/bin/prometheus-postgres-exporter");
+        Stream.of(command.split("\0"))
+                .filter(word -> word.matches("--(web|extend|no-collector)\\..*"))
+                .forEach(exporter::add);
         lab.start("exporter", exporter);
         monitor.finds("pg_in_recovery == 0 and pg_in_recovery offset 8s == 0", "ins", "pg-shop-2", "pg-shop-3");
         monitor.fires(shop, "PrimaryWithoutAgent");
