@@ -141,6 +141,7 @@ class IncidentLogTest {
         var scene = aCluster().commanded(new ClusterCommand.Switchover(Optional.of(Scene.instance(2))));
         var operation = scene.state().change().orElseThrow().operation();
         scene.after(Duration.ofSeconds(5))
+                .standbyAt(2, "0/3000000")
                 .workEnded(1, operation, Optional.empty())
                 .react();
         Failures.promoted(

@@ -1,7 +1,7 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
-import io.matriarch.agent.postgres.internal.server.UnixSocket;
+import io.matriarch.agent.postgres.internal.socket.UnixSocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -5,7 +5,7 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.UnixSocketFactory;
-import io.matriarch.agent.postgres.internal.name.StoredName;
+import io.matriarch.agent.postgres.internal.socket.StoredName;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.NodeAddress;

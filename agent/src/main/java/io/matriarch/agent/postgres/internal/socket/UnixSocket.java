@@ -1,4 +1,4 @@
-package io.matriarch.agent.postgres.internal.server;
+package io.matriarch.agent.postgres.internal.socket;
 
 import java.io.IOException;
 import java.io.InputStream;

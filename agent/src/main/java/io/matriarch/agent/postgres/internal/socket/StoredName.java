@@ -1,8 +1,7 @@
-package io.matriarch.agent.postgres.internal.name;
+package io.matriarch.agent.postgres.internal.socket;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.matriarch.agent.postgres.internal.server.UnixSocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -1,4 +1,4 @@
-package io.matriarch.agent.postgres.internal.name;
+package io.matriarch.agent.postgres.internal.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
