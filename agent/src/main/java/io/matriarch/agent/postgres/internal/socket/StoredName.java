@@ -3,7 +3,6 @@ package io.matriarch.agent.postgres.internal.socket;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -12,13 +11,12 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Properties;
-import javax.net.SocketFactory;
 
 /**
  * PostgreSQL compares a database's name in a login byte by byte, and the JDBC driver sends only UTF-8. So the driver is given a placeholder of
  * the same length, and this {@code socketFactory} puts the stored bytes in its place.
  */
-public final class StoredName extends SocketFactory {
+public final class StoredName extends PathSocketFactory {
 
     /** The driver property that holds the stored name, in hexadecimal digits. */
     public static final String PROPERTY = "matriarchStoredName";
@@ -70,25 +68,5 @@ public final class StoredName extends SocketFactory {
         return ISO_8859_1
                 .encode(message)
                 .put(at + PARAMETER.length(), HexFormat.of().parseHex(hex));
-    }
-
-    @Override
-    public Socket createSocket(String host, int port) throws IOException {
-        return createSocket();
-    }
-
-    @Override
-    public Socket createSocket(String host, int port, InetAddress localHost, int localPort) throws IOException {
-        return createSocket();
-    }
-
-    @Override
-    public Socket createSocket(InetAddress host, int port) throws IOException {
-        return createSocket();
-    }
-
-    @Override
-    public Socket createSocket(InetAddress host, int port, InetAddress localHost, int localPort) throws IOException {
-        return createSocket();
     }
 }
