@@ -355,12 +355,7 @@ final class ChangeProgress {
         if (damage.isPresent()) {
             return abandon(change, change.to() + " has " + damage.get().sentence());
         }
-        if (Streaming.isConfirmed(state, seen, change.to())) {
-            // The last report of a host that has just been lost still says that it streams.
-            if (!seen.node(change.to())
-                    .reportedAfter(now.minus(timings.silence().multipliedBy(2)))) {
-                return abandon(change, "the agent of " + change.to() + " has stopped reporting");
-            }
+        if (Streaming.isConfirmedNow(state, seen, change.to(), now)) {
             var events = drain(change)
                     .then(
                             List.of(new SwitchoverPrepared(change.operation(), change.from(), now)),

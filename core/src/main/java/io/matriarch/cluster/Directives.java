@@ -90,7 +90,7 @@ final class Directives {
         return drain.order()
                 .filter(_ -> successor.equals(SitePair.LINK)
                         ? new SiteProgress(context).isReadyToStop()
-                        : Streaming.isConfirmed(context.state(), context.seen(), successor));
+                        : Streaming.isConfirmedNow(context.state(), context.seen(), successor, context.now()));
     }
 
     /** Whether the journal has ended the task or the removal for which that work was sent. */

@@ -3,12 +3,14 @@ package io.matriarch.cluster;
 import io.matriarch.cluster.internal.common.Relays;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
+import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -30,6 +32,12 @@ public final class Streaming {
                 || Relays.of(state, instance)
                         .filter(relay -> isRelayed(state, leader, seen.node(relay.id()), instance, seen.node(instance)))
                         .isPresent();
+    }
+
+    /** The same, by a recent report of {@code instance}. The last one of a host that has just been lost still says that it streams. */
+    static boolean isConfirmedNow(ClusterState state, Observations seen, InstanceId instance, Instant now) {
+        var recently = now.minus(Timings.of(state.settings()).silence().multipliedBy(2));
+        return isConfirmed(state, seen, instance) && seen.node(instance).reportedAfter(recently);
     }
 
     /** The leader confirms the one in between, and that one confirms it. */

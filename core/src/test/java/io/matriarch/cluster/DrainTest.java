@@ -66,6 +66,18 @@ class DrainTest {
     }
 
     @Test
+    void aSwitchoverWaitsForASilentSuccessorAndHoldsNoClient() {
+        scene.commanded(SWITCHOVER).workEnded(1, operation(), Optional.empty());
+        scene.after(context().timings().silence().multipliedBy(2).plusMillis(1)).streamed(2);
+        reports(1, Phase.DRAINED);
+        assertThat(order(1)).isEmpty();
+        assertThat(last()).isInstanceOf(SwitchoverStarted.class);
+
+        scene.withClients(2, BUSY).react();
+        assertThat(last()).isInstanceOf(SwitchoverPrepared.class);
+    }
+
+    @Test
     void transactionsAreNamedBeforeTheyAreEnded() {
         scene.commanded(SWITCHOVER);
         afterCheckpoint(Phase.OVERDUE);
