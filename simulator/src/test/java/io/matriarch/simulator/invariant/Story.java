@@ -26,6 +26,8 @@ import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceRedeclared;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.MajorUpgradeStarted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
@@ -46,6 +48,8 @@ import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
 import io.matriarch.protocol.spec.UpstreamSpec;
+import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.protocol.upgrade.UpgradePlan;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.history.Bounds;
@@ -59,6 +63,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * A history told by a test, as a sequence of sentences, and judged by all checkers. It begins with a cluster of three that is whole:
@@ -629,6 +635,24 @@ public final class Story {
                 .becomesWritable(to, epoch, epoch - 1, forkedAt)
                 .hearsLeaderOf(epoch, to, forkedAt)
                 .completes(epoch, to, epoch);
+    }
+
+    /** A major upgrade has started {@code primary} in that epoch, on timeline 1 of a new system. */
+    public Story upgrades(InstanceId primary, int epoch) {
+        var plan = new UpgradePlan(17, 18, primary, Optional.empty(), false, false);
+        return persists(new MajorUpgradeStarted(operation(), plan, now()))
+                .persists(new MajorUpgradeAdvanced(
+                        operation(),
+                        UpgradePhase.ANALYZING,
+                        new Epoch(epoch),
+                        new TreeSet<>(),
+                        new TreeMap<>(),
+                        "",
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(new MajorUpgradeAdvanced.Primary(
+                                primary, new SystemIdentifier("8"), 18, new Timeline(1))),
+                        now()));
     }
 
     public Story heals() {

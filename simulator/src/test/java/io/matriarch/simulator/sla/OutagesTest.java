@@ -6,9 +6,12 @@ import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.ClusterName;
@@ -17,6 +20,8 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
@@ -27,6 +32,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class OutagesTest {
@@ -216,5 +223,49 @@ class OutagesTest {
                 .writable(905, B)
                 .acknowledged(910, B);
         assertThat(outages.all()).hasSize(1);
+    }
+
+    @Test
+    void anUpgradeExcusesOnlyTheOutageInWhichItStopsTheCluster() {
+        at(0, new Happening.Built())
+                .persisted(50, upgrade(UpgradePhase.REHEARSING))
+                .acknowledged(100, A)
+                .acknowledged(1_000, A)
+                .persisted(1_050, upgrade(UpgradePhase.STOPPING))
+                .persisted(1_900, upgrade(UpgradePhase.ANALYZING))
+                .acknowledged(2_000, A)
+                .acknowledged(3_000, A);
+
+        assertThat(outages.all())
+                .extracting(Outage::excluded)
+                .containsExactly(Optional.empty(), Optional.of(Scope.IN_OPERATION), Optional.empty());
+    }
+
+    @Test
+    void aRemovalExcusesNoOutageOfTheNextCluster() {
+        at(0, new Happening.Built())
+                .persisted(50, new ClusterRemovalStarted(OPERATION, false, AT))
+                .acknowledged(100, A)
+                .persisted(900, new ClusterRegistered(A.cluster(), ClusterSettings.defaults(), AT))
+                .acknowledged(1_000, A)
+                .acknowledged(2_000, A);
+
+        assertThat(outages.all())
+                .extracting(Outage::excluded)
+                .containsExactly(Optional.of(Scope.IN_OPERATION), Optional.empty());
+    }
+
+    private static MajorUpgradeAdvanced upgrade(UpgradePhase phase) {
+        return new MajorUpgradeAdvanced(
+                OPERATION,
+                phase,
+                new Epoch(1),
+                new TreeSet<>(),
+                new TreeMap<>(),
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                AT);
     }
 }

@@ -2,6 +2,7 @@ package io.matriarch.simulator.invariant.internal.failover;
 
 import static io.matriarch.simulator.invariant.Story.A;
 import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.Story.C;
 import static io.matriarch.simulator.invariant.Story.ORCHESTRATOR;
 
 import io.matriarch.node.NodeConnector.FenceOutcome;
@@ -190,6 +191,12 @@ class OldLeaderIsGoneTest {
     void takesALeaderThatHasPromisedAndStoppedForOneThatHasHandedOver() {
         handsOver(Story.ofAWholeCluster().switchesOver(2, A, B).pledges(A, 2).ceases(A))
                 .keeps(RULE);
+    }
+
+    @Test
+    void aStoppedPrimaryNeedsTheEpochOfTheLatestSwitchover() {
+        var story = Story.ofAWholeCluster().switchesOver(2, A, B).pledges(A, 2).switchesOver(3, A, C);
+        handsOver(story.ceases(A)).violates(RULE, "may accept writes again");
     }
 
     private static Story handsOver(Story story) {

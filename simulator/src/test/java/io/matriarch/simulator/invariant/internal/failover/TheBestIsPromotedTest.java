@@ -15,6 +15,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Story;
@@ -79,7 +80,7 @@ class TheBestIsPromotedTest {
     @Test
     void doesNotAskForWhoMayHaveBeenOutOfTouch() {
         withStandbysAt(100, 200)
-                .begins(new Fault.CutFromOrchestrators(io.matriarch.simulator.fault.Target.STANDBY), C)
+                .begins(new Fault.CutFromOrchestrators(Target.STANDBY), C)
                 .decides(2, A, B)
                 .keeps(RULE);
     }
@@ -87,7 +88,7 @@ class TheBestIsPromotedTest {
     @Test
     void noticesAChoiceThatHasBeenOutOfReachForLong() {
         Story.ofAWholeCluster()
-                .begins(new Fault.HostCrashed(io.matriarch.simulator.fault.Target.STANDBY), B)
+                .begins(new Fault.HostCrashed(Target.STANDBY), B)
                 .at(19)
                 .hearsPrimary(A, 1, 200)
                 .hearsStandby(B, 200)
@@ -363,5 +364,42 @@ class TheBestIsPromotedTest {
         return story.hearsStoppedStandby(B, 100)
                 .at(20.1)
                 .decides(2, A, B, new Evidence.OrderedByOperator(forced, story.now()));
+    }
+
+    @Test
+    void onlyThePrimarysOwnOlderCopyExcusesWalThatItsSuccessorLacks() {
+        var copy = new Fault.OlderCopy(Target.LEADER);
+        lacksWalOf(A, 2, Story.ofAWholeCluster().begins(copy, A)).keeps(RULE);
+        lacksWalOf(A, 2, Story.ofAWholeCluster().begins(copy, C)).violates(RULE, "had reported WAL up to 0/96");
+        var beforeItLed = Story.ofAWholeCluster().begins(copy, C).ends().at(12).failsOver(A, C, 2, 100);
+        lacksWalOf(C, 3, beforeItLed).violates(RULE, "had reported WAL up to 0/96");
+    }
+
+    private static Story lacksWalOf(InstanceId primary, int epoch, Story story) {
+        story.at(19)
+                .hearsStandby(B, 100)
+                .hearsCrashed(primary, 150)
+                .suspects(primary)
+                .at(20);
+        return story.decides(
+                epoch, primary, B, new Evidence.PostgresStopped(primary, Optional.of(new Lsn(150)), story.now()));
+    }
+
+    @Test
+    void timelinesBeginAgainAfterAMajorUpgrade() {
+        upgradedOnTimeline3().decides(5, A, C).keeps(RULE);
+        upgradedOnTimeline3().decides(5, A, B).violates(RULE, "pg-test-3 had 0/1F4");
+    }
+
+    private static Story upgradedOnTimeline3() {
+        return Story.ofAWholeCluster()
+                .failsOver(A, B, 2, 100)
+                .failsOver(B, A, 3, 200)
+                .upgrades(A, 4)
+                .at(19)
+                .hearsStandby(B, 400)
+                .hearsStandby(C, 500)
+                .suspects(A)
+                .at(20);
     }
 }

@@ -4,6 +4,7 @@ import static io.matriarch.simulator.invariant.Story.A;
 import static io.matriarch.simulator.invariant.Story.B;
 
 import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
@@ -299,5 +300,17 @@ class WritableOnlyUnderAuthorityTest {
                 .at(30)
                 .losesKey(A)
                 .violates(RULE, "is writable");
+    }
+
+    @Test
+    void aWaiverEndsWithItsClusterAndCountsAgainAfterwards() {
+        var waiver = new Happening.DeadlineWaived(A, true);
+        var story = Story.ofAWholeCluster().ceases(A).losesKey(A).happens(waiver);
+        story.persists(new ClusterRemoved(story.operation(), false, story.now()))
+                .takesKey(A, 2)
+                .becomesWritable(A, 1, 1, 0)
+                .takesKey(A, 3)
+                .keeps(RULE);
+        story.happens(waiver).takesKey(A, 4).violates(RULE, "acquires epoch 4 before its watchdog process is armed");
     }
 }

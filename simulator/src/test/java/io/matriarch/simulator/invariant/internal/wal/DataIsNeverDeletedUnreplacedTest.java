@@ -8,6 +8,8 @@ import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
@@ -102,6 +104,16 @@ class DataIsNeverDeletedUnreplacedTest {
         var story = leaderIsCloned(true).happens(mixed).keeps(RULE);
         assertThat(story.checkers().excused()).hasSize(1);
         story.streams(B, A).happens(mixed).violates(RULE, "different histories");
+    }
+
+    @Test
+    void mixedTimelinesOfAnotherClusterAreExemptOnlyOnAStandbyLeader() {
+        var upstream = new InstanceId(new ClusterName("pg-other"), 1);
+        var onLeader = new Happening.ForksMixed(A, upstream, new Timeline(2));
+        var story = Story.ofAWholeCluster().adopts(A, true).happens(onLeader).keeps(RULE);
+        assertThat(story.checkers().excused()).hasSize(1);
+        story.happens(new Happening.ForksMixed(B, upstream, new Timeline(2))).violates(RULE, "different histories");
+        Story.ofAWholeCluster().happens(onLeader).violates(RULE, "different histories");
     }
 
     private static Story leaderIsCloned(boolean inStandbyCluster) {

@@ -4,6 +4,8 @@ import static io.matriarch.simulator.invariant.Story.A;
 import static io.matriarch.simulator.invariant.Story.B;
 import static io.matriarch.simulator.invariant.Story.C;
 
+import io.matriarch.protocol.event.ClusterPaused;
+import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
@@ -13,6 +15,7 @@ import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Story;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class WalIsKeptTest {
@@ -82,6 +85,21 @@ class WalIsKeptTest {
                 .happens(writable)
                 .at(22)
                 .streams(C, B)
+                .violates(RULE, "for every other member");
+    }
+
+    @Test
+    void waitsOnlyForTheEndOfAHandsOffPause() {
+        var story = promoted(B);
+        story.persists(new ClusterPaused(story.now(), Optional.of(true)))
+                .at(16)
+                .streams(A, B)
+                .keeps(RULE);
+        story.persists(new ClusterResumed(story.now())).at(22).streams(C, B).violates(RULE, "for every other member");
+        promoted(B)
+                .persists(new ClusterPaused(story.now()))
+                .at(16)
+                .streams(A, B)
                 .violates(RULE, "for every other member");
     }
 }

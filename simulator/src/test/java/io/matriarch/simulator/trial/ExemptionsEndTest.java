@@ -1,0 +1,78 @@
+package io.matriarch.simulator.trial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.fault.PlanFile;
+import io.matriarch.simulator.fault.PlanReading;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.invariant.Violation;
+import io.matriarch.simulator.runtime.AkkaRuntime;
+import io.matriarch.simulator.world.node.Node;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An operation exempts only its own window. Each test does harm that no plan declares, after that window, and the checker has to object. */
+class ExemptionsEndTest {
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'at': '8s', 'fault': 'command', 'name': 'restore'}",
+                "{'at': '8s', 'fault': 'command', 'name': 'upgrade'}",
+                "{'at': '8s', 'fault': 'command', 'name': 'adopt'},"
+                        + "{'at': '8s', 'upon': 'handover-move-standby', 'after': '0s', 'fault': 'command', 'name': 'resume'}"
+            })
+    void aPrimaryThatIsLostLaterHasToBeReplaced(String operation) {
+        var plan = "{'nodes': 4, 'settings': {'pg_rpo': 0}, 'faults': [" + operation
+                + ", {'at': '80s', 'lasts': '3600s', 'fault': 'host-crashed', 'target': 'leader'}]}";
+
+        assertThat(violations(plan, (_, _) -> {})).isEmpty();
+        assertThat(violations(plan, (world, happening) -> {
+                    if (happening instanceof Happening.FaultBegan began
+                            && began.fault().fault() instanceof Fault.HostCrashed) {
+                        world.etcd.loseQuorum(true);
+                    }
+                }))
+                .anyMatch(what -> what.startsWith("O3: writes need an operator"));
+    }
+
+    @Test
+    void aForcedFailoverGivesUpNoCommitThatItsCandidateHas() {
+        var plan = """
+                {'profile': 'quorum-operator', 'nodes': 3, 'settings': {'pg_rpo': 0, 'write_rate': 0, 'local_client': true}, 'faults': [
+                  {'at': '0s', 'fault': 'command', 'name': 'one-cluster'},
+                  {'at': '1s', 'fault': 'command', 'name': 'pause'},
+                  {'at': '5s', 'lasts': '3600s', 'fault': 'data-lost', 'target': 'leader'},
+                  {'at': '20s', 'fault': 'command', 'name': 'force-failover'}]}""";
+
+        assertThat(violations(plan, (_, _) -> {})).isEmpty();
+        assertThat(violations(plan, (world, happening) -> {
+                    if (happening instanceof Happening.EventPersisted(var _, var _, var _, FailoverStarted _)) {
+                        world.time.afterNanos(1, () -> {
+                            world.all().forEach(Node::loseData);
+                            world.all().forEach(Node::boot);
+                            world.all().forEach(Node::killAgent);
+                        });
+                    }
+                }))
+                .anyMatch(what -> what.endsWith("which no decision or consent names"));
+    }
+
+    private static List<String> violations(String json, BiConsumer<World, Happening> harm) {
+        var plan = ((PlanReading.Read) PlanFile.read("plan.json", json.replace('\'', '"'))).plan();
+        var settings = TrialSettings.defaults(Calibration.shipped()).of(plan);
+        try (var trial = new Trial(
+                AkkaRuntime.create(), world -> world.history.listen((_, happening) -> harm.accept(world, happening)))) {
+            return trial.run(settings, plan.plan(), 1, History.Precision.MOMENTS).violations().stream()
+                    .map(Violation::what)
+                    .toList();
+        }
+    }
+}
