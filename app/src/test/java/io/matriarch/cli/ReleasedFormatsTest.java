@@ -11,6 +11,7 @@ import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.secret.SecretEncryption;
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.ClusterName;
@@ -73,7 +74,14 @@ final class ReleasedFormatsTest {
     @ValueSource(strings = {"format-4", "format-5"})
     void anAgentsMessagesAndStateFileLoseNothing(String format) throws IOException {
         var types = Map.<String, Class<?>>of(
-                "ToAgent", ToAgent.class, "AgentReport", AgentReport.class, "Pledge", Pledge.class);
+                "ToAgent",
+                ToAgent.class,
+                "FromAgent",
+                FromAgent.class,
+                "AgentReport",
+                AgentReport.class,
+                "Pledge",
+                Pledge.class);
         assertThat(Files.readAllLines(FILES.resolveSibling(format).resolve("agent.jsonl")))
                 .isNotEmpty()
                 .allSatisfy(line -> {
