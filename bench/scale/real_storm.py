@@ -48,6 +48,21 @@ def is_primary(address: str) -> bool:
         return bool(cursor.fetchone() == (True,))
 
 
+def count_primaries(cluster: Cluster) -> int:
+    """Waits for a survivor that is restarting to follow the new primary."""
+    roles: dict[str, bool] = {}
+
+    def all_have_answered() -> bool:
+        for address in set(cluster.addresses[1:]) - set(roles):
+            with contextlib.suppress(psycopg2.OperationalError):
+                roles[address] = is_primary(address)
+        return len(roles) == len(cluster.addresses) - 1
+
+    if not wait_until(all_have_answered, TIMEOUT_S, 0.5):
+        raise LabError(f"a survivor of {cluster.name} does not answer {TIMEOUT_S} s after the failover")
+    return sum(roles.values())
+
+
 def processes_in(directory: Path) -> list[int]:
     """Those that work in an instance's directory, or name it on their command line."""
     found = []
@@ -98,7 +113,7 @@ def play(servers: Servers, run: Run, idle_s: int) -> None:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, sent)
     wait_until(lambda: all(promoted.values()), TIMEOUT_S, 0.5)
-    if failed := [c.name for c in clusters if not promoted[c.name] or sum(map(is_primary, c.addresses[1:])) != 1]:
+    if failed := [c.name for c in clusters if not promoted[c.name] or count_primaries(c) != 1]:
         raise LabError(f"{len(failed)} clusters have no new primary after {TIMEOUT_S} s, or two, such as {failed[0]}")
     run.figures["storm_size"] = len(clusters)
     for mode in {cluster.mode for cluster in clusters}:

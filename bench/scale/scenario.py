@@ -11,6 +11,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import asdict
 from pathlib import Path
 
+import psycopg2
+
 from compare import say
 from harness.commands import LabError, wait_until
 from idle.usage import cpu_seconds, resident_mib
@@ -223,7 +225,7 @@ def main(product: str, libraries: str, directory: str, settings: str) -> None:
             real_storm.play(servers, run, asked["idle"])
         else:
             Scenario(servers, run, asked["storm"], asked["idle"], asked["groups"]).play()
-    except (LabError, OSError, subprocess.CalledProcessError) as error:
+    except (LabError, OSError, subprocess.CalledProcessError, psycopg2.Error) as error:
         run.failures.append(str(error))
     (Path(directory) / "run.json").write_text(json.dumps(asdict(run)))
 
