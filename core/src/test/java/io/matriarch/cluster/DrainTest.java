@@ -122,6 +122,24 @@ class DrainTest {
     }
 
     @Test
+    void aSwitchoverFromAnAlmostFullDiskWaitsOnlyForItsCheckpoint() {
+        var full = Optional.of(AgentReport.Ailment.WAL_DISK_FULL);
+        scene.commanded(SWITCHOVER)
+                .withWalDisk(1, 100 << 20, full)
+                .withClients(1, BUSY)
+                .react();
+
+        assertThat(order(1)).isEmpty();
+        assertThat(work(1)).contains(ToAgent.Work.CHECKPOINT);
+        assertThat(last()).isInstanceOf(SwitchoverStarted.class);
+
+        scene.workEnded(1, operation(), Optional.empty())
+                .withWalDisk(1, 100 << 20, full)
+                .react();
+        assertThat(last()).isInstanceOf(SwitchoverPrepared.class);
+    }
+
+    @Test
     void aFailedCheckpointAbortsOnlyASwitchoverFromAHealthyPrimary() {
         var healthy = Scene.aCluster().commanded(SWITCHOVER);
         healthy.workEnded(1, healthy.state().change().orElseThrow().operation(), Optional.of("no space left"))

@@ -4,6 +4,7 @@ import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.common.MemberNames;
+import io.matriarch.failover.Room;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -191,15 +192,25 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
         return context.state().suspicion().filter(_ -> context.state().isLedBy(instance));
     }
 
-    /** On a full disk a checkpoint can crash the server, and on a stalled one it does not end. */
+    /**
+     * On a disk with nothing left a checkpoint can crash the server, and on a stalled one it does not end. One that is only almost full needs the
+     * checkpoint: a crash recovery would write the tables again that were dropped to make room.
+     */
     public boolean cannotCheckpoint() {
-        return report().flatMap(AgentReport::ailment).filter(FAULTS::contains).isPresent();
+        return diskFault()
+                .filter(fault -> fault == Ailment.COMMITS_HANG
+                        || Room.isSpent(context.seen().node(instance)))
+                .isPresent();
+    }
+
+    private Optional<Ailment> diskFault() {
+        return report().flatMap(AgentReport::ailment).filter(FAULTS::contains);
     }
 
     /** Whether the server is left because something is wrong with it. */
     public boolean fleesFault() {
         return (suspicion().isPresent() && report().isPresent())
-                || cannotCheckpoint()
+                || diskFault().isPresent()
                 || context.state()
                         .instance(instance)
                         .flatMap(member -> member.integrityOrNone().pageDamage())
