@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Timeout;
 final class PigstyDefaultsSystemIT {
 
     private static final List<Integer> PORTS = List.of(5432, 5433, 5436, 6432);
+    /** There PgBouncer applies the access rules. */
+    private static final List<Integer> POOLED = List.of(5433, 6432);
 
     @Test
     void aClusterTakesTheDefaultsByAPlanAndANewOneTakesAllKeys() throws Exception {
@@ -55,7 +57,7 @@ final class PigstyDefaultsSystemIT {
             assertThat(login(ops, port, "live")).isEqualTo("live");
             assertThatThrownBy(() -> login(ops, port, "other"))
                     .as("port %d", port)
-                    .hasMessageContaining("pg_hba.conf");
+                    .hasMessageContaining(POOLED.contains(port) ? "login rejected" : "pg_hba.conf");
         }
         assertThat(ops.run(List.of(
                                 "curl",
