@@ -2,7 +2,11 @@ package io.matriarch.simulator.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HandoverEnded;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlanFile;
@@ -12,28 +16,32 @@ import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.world.node.Node;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** An operation exempts only its own window. Each test does harm that no plan declares, after that window, and the checker has to object. */
 class ExemptionsEndTest {
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "{'at': '8s', 'fault': 'command', 'name': 'restore'}",
-                "{'at': '8s', 'fault': 'command', 'name': 'upgrade'}",
-                "{'at': '8s', 'fault': 'command', 'name': 'adopt'},"
-                        + "{'at': '8s', 'upon': 'handover-move-standby', 'after': '0s', 'fault': 'command', 'name': 'resume'}"
-            })
-    void aPrimaryThatIsLostLaterHasToBeReplaced(String operation) {
+    @MethodSource("operations")
+    void aPrimaryThatIsLostLaterHasToBeReplaced(String operation, Predicate<ClusterEvent> shows) {
         var plan = "{'nodes': 4, 'settings': {'pg_rpo': 0}, 'faults': [" + operation
                 + ", {'at': '80s', 'lasts': '3600s', 'fault': 'host-crashed', 'target': 'leader'}]}";
+        var journal = new ArrayList<ClusterEvent>();
 
-        assertThat(violations(plan, (_, _) -> {})).isEmpty();
+        assertThat(violations(plan, (_, happening) -> {
+                    if (happening instanceof Happening.EventPersisted persisted) {
+                        journal.add(persisted.event());
+                    }
+                }))
+                .isEmpty();
+        assertThat(journal).anyMatch(shows);
         assertThat(violations(plan, (world, happening) -> {
                     if (happening instanceof Happening.FaultBegan began
                             && began.fault().fault() instanceof Fault.HostCrashed) {
@@ -41,6 +49,26 @@ class ExemptionsEndTest {
                     }
                 }))
                 .anyMatch(what -> what.startsWith("O3: writes need an operator"));
+    }
+
+    static List<Arguments> operations() {
+        return List.of(
+                operation(
+                        "{'at': '8s', 'fault': 'command', 'name': 'restore'}",
+                        event -> event instanceof FailoverStarted started
+                                && started.restored().isPresent()),
+                operation(
+                        "{'at': '8s', 'fault': 'command', 'name': 'upgrade'}",
+                        event -> event instanceof MajorUpgradeAdvanced next && next.phase() == UpgradePhase.ANALYZING),
+                operation(
+                        "{'at': '8s', 'fault': 'command', 'name': 'adopt'},"
+                                + "{'at': '8s', 'upon': 'handover-move-standby', 'after': '0s', 'fault': 'command', 'name': 'resume'}",
+                        event -> event instanceof HandoverEnded ended
+                                && ended.failure().isPresent()));
+    }
+
+    private static Arguments operation(String commands, Predicate<ClusterEvent> shows) {
+        return Arguments.of(commands, shows);
     }
 
     @Test
