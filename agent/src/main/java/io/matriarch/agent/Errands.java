@@ -101,7 +101,10 @@ final class Errands {
             return false;
         }
         if (turn.duty.side().isEmpty()) {
-            turn.serve(new ServerWork.Checkpoint(true));
+            // A new WAL segment could take the last of an almost full disk.
+            turn.serve(new ServerWork.Checkpoint(Shortages.of(turn.server.seen())
+                    .filter(Shortages::stopsWrites)
+                    .isEmpty()));
         }
         return false;
     }

@@ -27,6 +27,14 @@ public final class Room {
         return left(node).filter(bytes -> bytes < SPENT_BYTES).isPresent();
     }
 
+    /** The same for any of its file systems, where the lack of inodes counts too. */
+    public static boolean isSpentAnywhere(NodeView node) {
+        return isSpent(node)
+                || node.postgres().flatMap(server -> server.supplies().space()).stream()
+                        .flatMap(report -> report.volumes().stream())
+                        .anyMatch(volume -> volume.freeBytes() < SPENT_BYTES);
+    }
+
     /** Whether it can take over from one that has no room, without being the next. */
     public static boolean isAmple(NodeView node) {
         return left(node).filter(bytes -> bytes > AMPLE_BYTES).isPresent();

@@ -139,6 +139,15 @@ class DrainTest {
         assertThat(last()).isInstanceOf(SwitchoverPrepared.class);
     }
 
+    /** The agent reports used-up inodes as a full volume, beside disks that have room. */
+    @Test
+    void aSwitchoverFromAVolumeWithoutInodesWritesNoCheckpoint() {
+        scene.commanded(SWITCHOVER).withWalDisk(1, 50L << 30, Optional.empty()).withVolume(1, 0);
+
+        assertThat(work(1)).isEmpty();
+        assertThat(scene.react().recorded()).last().isInstanceOf(SwitchoverPrepared.class);
+    }
+
     @Test
     void aFailedCheckpointAbortsOnlyASwitchoverFromAHealthyPrimary() {
         var healthy = Scene.aCluster().commanded(SWITCHOVER);

@@ -199,7 +199,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     public boolean cannotCheckpoint() {
         return diskFault()
                 .filter(fault -> fault == Ailment.COMMITS_HANG
-                        || Room.isSpent(context.seen().node(instance)))
+                        || Room.isSpentAnywhere(context.seen().node(instance)))
                 .isPresent();
     }
 
