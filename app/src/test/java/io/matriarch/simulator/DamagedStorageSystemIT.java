@@ -2,6 +2,7 @@ package io.matriarch.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.installation.Programs;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.Net;
@@ -14,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -80,26 +82,32 @@ final class DamagedStorageSystemIT {
     }
 
     @Test
-    void aSwitchoverRepairsItsCandidate() throws Exception {
+    void aSwitchoverStopsNoPrimaryForACandidateThatHasFoundDamage() throws Exception {
+        var started = OperatedLab.startTime(primary);
         ask(first, "select pg_wal_replay_pause()");
         damage(first, insert(first, second));
 
-        site.succeed("switchover", site.cluster, "--candidate", first.toString());
+        var ran = site.matriarch("switchover", site.cluster, "--candidate", first.toString());
 
+        assertThat(ran.exitCode()).isNotZero();
+        assertThat(ran.err()).contains(first + " no longer streams");
+        site.await("the repair", () -> hasAllRows(first));
+        assertThat(OperatedLab.startTime(primary)).isEqualTo(started);
+    }
+
+    @Test
+    void aSwitchoverRepairsItsCandidate() throws Exception {
+        var ran = switchOverBeforeTheCandidateReadsDamageOn(first);
+
+        assertThat(ran.exitCode()).as(ran.toString()).isZero();
         assertThat(site.primary()).isEqualTo(first);
     }
 
     @Test
     void aSwitchoverIsAbortedIfOnlyThePrimaryCanReadTheWal() throws Exception {
-        ask(first, "select pg_wal_replay_pause()");
-        var spot = insert(first, second);
-        damage(first, spot);
-        damage(second, spot);
+        var ran = switchOverBeforeTheCandidateReadsDamageOn(first, second);
 
-        assertThat(site.matriarch("switchover", site.cluster, "--candidate", first.toString())
-                        .exitCode())
-                .isNotZero();
-
+        assertThat(ran.exitCode()).isNotZero();
         assertThat(site.events(since, "switchover-abandoned").getFirst().toString())
                 .contains("cannot replay", "PostgreSQL: ");
     }
@@ -202,6 +210,30 @@ final class DamagedStorageSystemIT {
 
         assertThat(site.events(since, "instance-rebuild-started").toString())
                 .contains("replication checkpoint has wrong magic");
+    }
+
+    /** A paused replay would be resumed before the primary stops, so the candidate's startup process is frozen until then. */
+    private OperatedLab.Ran switchOverBeforeTheCandidateReadsDamageOn(LabHost... damaged) throws Exception {
+        var startup = ask(first, "select pid from pg_stat_activity where backend_type = 'startup'");
+        var switchover =
+                new FutureTask<>(() -> site.matriarch("switchover", site.cluster, "--candidate", first.toString()));
+        Programs.output(List.of("kill", "-STOP", startup));
+        try {
+            var spot = insert(first, second);
+            for (var host : damaged) {
+                if (!host.equals(first)) {
+                    site.await("replay on " + host, () -> hasAllRows(host));
+                }
+                damage(host, spot);
+            }
+            Thread.startVirtualThread(switchover);
+            site.await(
+                    "the stop of the primary",
+                    () -> !site.events(since, "switchover-leader-stopped").isEmpty());
+        } finally {
+            Programs.output(List.of("kill", "-CONT", startup));
+        }
+        return switchover.get();
     }
 
     /** Commits 1,000 rows that these standbys receive, and returns a place in the middle of their WAL. */
