@@ -168,6 +168,7 @@ missing_for_clients() {
 }
 missing_for_lab() {
     missing_for_clients
+    have curl || printf 'curl\treads the metrics\n'
     have patroni || printf 'patroni\tto compare with\n'
     for_python etcd || printf "python3-etcd\tPatroni's etcd client\n"
     have pg_autoctl || printf 'pg-auto-failover-cli\tpg_auto_failover, to compare with\n'

@@ -94,8 +94,10 @@ def measure(product: Path, libraries: Path, asked: argparse.Namespace, planned: 
     finally:
         logs = asked.out.with_name(f"{asked.out.stem}-logs") / name
         logs.mkdir(parents=True, exist_ok=True)
-        for log in directory.glob("*.log"):
-            shutil.copy(log, logs)
+        for log in (*directory.glob("*.log"), *directory.glob("nodes/*/*/*.log*")):
+            copy = logs / log.relative_to(directory)
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(log, copy)
         shutil.rmtree(directory, ignore_errors=True)
 
 
