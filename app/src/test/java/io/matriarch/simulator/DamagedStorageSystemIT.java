@@ -62,7 +62,7 @@ final class DamagedStorageSystemIT {
                                 .etcd()
                                 .holder(site.lab.settings().namespace() + site.cluster + "/sync")
                                 .contains("\"former\":[]"));
-        ask(primary, "checkpoint");
+        leaveEarlierDamageBehind();
         since = site.mark();
     }
 
@@ -210,6 +210,19 @@ final class DamagedStorageSystemIT {
 
         assertThat(site.events(since, "instance-rebuild-started").toString())
                 .contains("replication checkpoint has wrong magic");
+    }
+
+    /** A standby that crashes reads all WAL since its last restartpoint again, also what an earlier test has damaged. */
+    private void leaveEarlierDamageBehind() throws InterruptedException {
+        ask(primary, "checkpoint");
+        var end = ask(primary, "select pg_current_wal_flush_lsn()");
+        for (var standby : List.of(first, second)) {
+            site.await(
+                    "the checkpoint on " + standby,
+                    () -> ask(standby, "select pg_last_wal_replay_lsn() >= '" + end + "'")
+                            .equals("t"));
+            ask(standby, "checkpoint");
+        }
     }
 
     /** A paused replay would be resumed before the primary stops, so the candidate's startup process is frozen until then. */
