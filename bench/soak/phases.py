@@ -110,7 +110,8 @@ class ModeRun:
                 pause(generator.uniform(*STALL_PAUSE_S))
                 if load.seconds >= self.settings.minutes * 60 and len(stalled) >= len(stalls.STALLS) and work.finish():
                     break
-                stalled.append(stalls.stall(self.hosts, monitor, self.watch, kind, seconds, generator.randrange(2)))
+                host = stalls.host_of(kind, monitor, generator.randrange(2))
+                stalled.append(stalls.stall(self.hosts, host, self.watch, kind, seconds, self.mode))
             pause(AFTER_LAST_STALL_S)
             whole = monitor.await_whole(REJOIN_TIMEOUT_S)
             pause(1)

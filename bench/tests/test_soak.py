@@ -3,7 +3,7 @@ import random
 import unittest
 
 from harness.faults import FAULTS
-from soak.stalls import STALLS, schedule
+from soak.stalls import STALLS, replaceable, schedule
 from soak.verdict import LoadResult, ModeResult, Step, fault_violations, load_violations, passed, plan_faults, summary
 from tests.outcomes import outcome
 
@@ -56,6 +56,19 @@ class LoadVerdictTest(unittest.TestCase):
         refused, done = (Step("backup", "", 1, error, may_be_refused=True) for error in ("busy", None))
         self.assertEqual(load_violations(LoadResult(finished=True, steps=[refused, done])), [])
         self.assertEqual(load_violations(LoadResult(finished=True, steps=[refused])), ["backup never succeeded"])
+
+
+class ReplacementTest(unittest.TestCase):
+    def test_only_a_long_stall_of_an_agent_lets_a_process_exit(self) -> None:
+        for mode, kind in itertools.product(("async", "quorum"), STALLS):
+            self.assertEqual(replaceable(kind, 5, mode), ())
+            self.assertEqual(bool(replaceable(kind, 15, mode)), kind.role == "agent")
+
+    def test_the_watchdog_of_an_async_primary_must_outlive_its_agent(self) -> None:
+        primary, standby = (kind for kind in STALLS if kind.role == "agent")
+        self.assertEqual(replaceable(primary, 15, "async"), ("agent",))
+        self.assertEqual(replaceable(primary, 15, "quorum"), ("agent", "deadman"))
+        self.assertEqual(replaceable(standby, 15, "async"), ("agent", "deadman"))
 
 
 class ModeVerdictTest(unittest.TestCase):
