@@ -33,7 +33,7 @@ For each mode (async with pg_rpo 1 MiB, quorum), builds a cluster of three serve
 
   load     pgbench, COPY, CREATE INDEX, VACUUM FULL, checkpoints, backups, reinit, CPU saturation, and stalls of up to
            15 s. Fails on any change of leader and on any exit of a postmaster, agent, deadman or the orchestrator.
-           Only an agent that is stopped for over 5 s may be replaced.
+           Only an agent that is stopped for over 5 s may be replaced, with its deadman if that has no deadline.
   faults   under that load. Each must end without an operator, within pg_rto and pg_rpo, with all standbys streaming.
 
 Needs root and about 32 GiB of free disk space. Exit status: 0 passed, 1 failed, 2 usage, 130 interrupted.

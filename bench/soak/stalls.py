@@ -62,7 +62,7 @@ def stall(hosts: Hosts, host: str, watch: ProcessWatch, kind: Stall, seconds: fl
             expected.enter_context(watch.restart_expected(host, role))
         step = stall_on(hosts, host, kind, seconds)
         time.sleep(REPLACEMENT_S if roles else 0)
-        return step
+    return step
 
 
 def host_of(kind: Stall, monitor: Monitor, standby: int) -> str:
