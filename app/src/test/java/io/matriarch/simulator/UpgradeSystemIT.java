@@ -119,7 +119,11 @@ final class UpgradeSystemIT {
         lab.orchestrator().start();
         var most = new AtomicLong();
         var done = time.await(LIMIT, () -> {
-            var replacing = lab.hosts().stream().filter(host -> agents(host).size() > 1);
+            // A scan takes time. An old agent that is found after all new ones has run together with them.
+            var begun = lab.hosts().stream()
+                    .filter(host -> agents(host).stream().anyMatch(line -> line.contains(" --replace ")))
+                    .toList();
+            var replacing = begun.stream().filter(host -> agents(host).stream().anyMatch(old::contains));
             most.accumulateAndGet(replacing.count(), Math::max);
             return lab.hosts().stream().allMatch(host -> isUpgraded(host, old));
         });
