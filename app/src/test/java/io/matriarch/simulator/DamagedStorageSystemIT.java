@@ -3,6 +3,7 @@ package io.matriarch.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.installation.Programs;
+import io.matriarch.protocol.internal.drain.DrainOrder;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.Net;
@@ -62,6 +63,8 @@ final class DamagedStorageSystemIT {
                                 .etcd()
                                 .holder(site.lab.settings().namespace() + site.cluster + "/sync")
                                 .contains("\"former\":[]"));
+        // The order of an earlier switchover would resume a replay that this test pauses.
+        site.lab.time().rest(DrainOrder.VALID_FOR);
         leaveEarlierDamageBehind();
         since = site.mark();
     }
@@ -82,17 +85,20 @@ final class DamagedStorageSystemIT {
     }
 
     @Test
-    void aSwitchoverStopsNoPrimaryForACandidateThatHasFoundDamage() throws Exception {
+    void aSwitchoverFindsDamageBehindAPausedReplayWhileThePrimaryRuns() throws Exception {
         var started = OperatedLab.startTime(primary);
         ask(first, "select pg_wal_replay_pause()");
         damage(first, insert(first, second));
 
         var ran = site.matriarch("switchover", site.cluster, "--candidate", first.toString());
 
-        assertThat(ran.exitCode()).isNotZero();
-        assertThat(ran.err()).contains(first + " no longer streams");
         site.await("the repair", () -> hasAllRows(first));
-        assertThat(OperatedLab.startTime(primary)).isEqualTo(started);
+        if (ran.exitCode() == 0) {
+            assertThat(site.primary()).as("the repair came before the abort").isEqualTo(first);
+        } else {
+            assertThat(ran.err()).contains(first + " no longer streams");
+            assertThat(OperatedLab.startTime(primary)).isEqualTo(started);
+        }
     }
 
     @Test
@@ -119,6 +125,8 @@ final class DamagedStorageSystemIT {
         ask(second, "select pg_wal_replay_pause()");
         damage(first, insert(first, second));
         damage(second, insert(first, second));
+        assertThat(List.of(first, second))
+                .allMatch(host -> ask(host, "select pg_is_wal_replay_paused()").equals("t"));
         powerOff(primary);
 
         site.await(
@@ -230,8 +238,15 @@ final class DamagedStorageSystemIT {
         var startup = ask(first, "select pid from pg_stat_activity where backend_type = 'startup'");
         var switchover =
                 new FutureTask<>(() -> site.matriarch("switchover", site.cluster, "--candidate", first.toString()));
+        // Frozen while it waits for WAL, it would seem stuck at the damage, and its agent would repair that at once.
+        ask(first, "select pg_wal_replay_pause()");
+        site.await(
+                "the pause",
+                () -> ask(first, "select wait_event from pg_stat_activity where pid = " + startup)
+                        .equals("RecoveryPause"));
         Programs.output(List.of("kill", "-STOP", startup));
         try {
+            ask(first, "select pg_wal_replay_resume()");
             var spot = insert(first, second);
             for (var host : damaged) {
                 if (!host.equals(first)) {
