@@ -118,6 +118,8 @@ class ModeRun:
             until = time.monotonic()
         if not whole:
             raise LabError(f"not all standbys were streaming {REJOIN_TIMEOUT_S} s after the load")
+        if missing := self.watch.missing():
+            raise LabError(f"not running after the load: {', '.join(missing)}")
         if not writes.seen.writes:
             raise LabError("no write was acknowledged during the load")
         load.tps = pgbench.tps(began)

@@ -1,6 +1,5 @@
 """Stalls of up to 15 s: fsfreeze for a disk, SIGSTOP for processes."""
 
-import contextlib
 import random
 import time
 from collections.abc import Iterator
@@ -47,22 +46,14 @@ def schedule(generator: random.Random) -> Iterator[tuple[Stall, float]]:
                 yield each, each.longest_s if longest else round(generator.uniform(1, each.longest_s), 1)
 
 
-def replaceable(kind: Stall, seconds: float, mode: str) -> tuple[str, ...]:
-    """The orchestrator replaces an agent that is stopped for long. A watchdog without a deadline exits with it."""
-    if kind.role != "agent" or seconds <= DATABASE_S:
-        return ()
-    has_deadline = kind.target == "primary" and mode == "async"
-    return ("agent",) if has_deadline else ("agent", "deadman")
-
-
 def stall(hosts: Hosts, host: str, watch: ProcessWatch, kind: Stall, seconds: float, mode: str) -> Step:
-    roles = replaceable(kind, seconds, mode)
-    with contextlib.ExitStack() as expected:
-        for role in roles:
-            expected.enter_context(watch.restart_expected(host, role))
+    """The orchestrator replaces an agent that is stopped for long."""
+    if kind.role != "agent" or seconds <= DATABASE_S:
+        return stall_on(hosts, host, kind, seconds)
+    with watch.replacement_expected(host, has_deadline=kind.target == "primary" and mode == "async"):
         step = stall_on(hosts, host, kind, seconds)
-        time.sleep(REPLACEMENT_S if roles else 0)
-    return step
+        time.sleep(REPLACEMENT_S)
+        return step
 
 
 def host_of(kind: Stall, monitor: Monitor, standby: int) -> str:

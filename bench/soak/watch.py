@@ -56,3 +56,20 @@ class ProcessWatch:
             with self._lock:
                 self._exempt.remove((host, role))
                 self.check()
+
+    @contextlib.contextmanager
+    def replacement_expected(self, host: str, has_deadline: bool) -> Iterator[None]:
+        """The agent may be replaced meanwhile. If it is, a watchdog without a deadline exits with it."""
+        with self._lock:
+            self.check()
+            agent = self._known.get((host, "agent"))
+            self._exempt.add((host, "deadman"))
+        try:
+            with self.restart_expected(host, "agent"):
+                yield
+        finally:
+            with self._lock:
+                if agent and not agent.alive() and not has_deadline:
+                    self._known.pop((host, "deadman"), None)
+                self._exempt.remove((host, "deadman"))
+                self.check()

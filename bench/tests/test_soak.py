@@ -1,10 +1,12 @@
 import itertools
 import random
 import unittest
+from unittest import mock
 
 from harness.faults import FAULTS
-from soak.stalls import STALLS, replaceable, schedule
+from soak.stalls import STALLS, schedule
 from soak.verdict import LoadResult, ModeResult, Step, fault_violations, load_violations, passed, plan_faults, summary
+from soak.watch import ProcessWatch
 from tests.outcomes import outcome
 
 MIB = 1 << 20
@@ -59,16 +61,28 @@ class LoadVerdictTest(unittest.TestCase):
 
 
 class ReplacementTest(unittest.TestCase):
-    def test_only_a_long_stall_of_an_agent_lets_a_process_exit(self) -> None:
-        for mode, kind in itertools.product(("async", "quorum"), STALLS):
-            self.assertEqual(replaceable(kind, 5, mode), ())
-            self.assertEqual(bool(replaceable(kind, 15, mode)), kind.role == "agent")
+    def violations(self, exiting: set[str], has_deadline: bool) -> list[str]:
+        running = {role: mock.Mock() for role in ("postmaster", "agent", "deadman", "orchestrator")}
+        watch = ProcessWatch(mock.Mock(hosts=["1"]))
+        with (
+            mock.patch("harness.processes.find", lambda _, role: [running[role]]),
+            mock.patch("soak.watch.say"),
+            watch.replacement_expected("1", has_deadline),
+        ):
+            for role in exiting:
+                running[role].alive.return_value = False
+                running[role] = mock.Mock()
+            watch.check()
+        return [each.split()[0] for each in watch.exited]
 
-    def test_the_watchdog_of_an_async_primary_must_outlive_its_agent(self) -> None:
-        primary, standby = (kind for kind in STALLS if kind.role == "agent")
-        self.assertEqual(replaceable(primary, 15, "async"), ("agent",))
-        self.assertEqual(replaceable(primary, 15, "quorum"), ("agent", "deadman"))
-        self.assertEqual(replaceable(standby, 15, "async"), ("agent", "deadman"))
+    def test_a_watchdog_without_a_deadline_may_exit_with_its_agent(self) -> None:
+        self.assertEqual(self.violations({"agent", "deadman"}, has_deadline=False), [])
+        self.assertEqual(self.violations({"agent"}, has_deadline=True), [])
+
+    def test_any_other_exit_is_a_violation(self) -> None:
+        self.assertEqual(self.violations({"agent", "deadman"}, has_deadline=True), ["deadman"])
+        self.assertEqual(self.violations({"deadman"}, has_deadline=False), ["deadman"])
+        self.assertEqual(self.violations({"agent", "postmaster"}, has_deadline=False), ["postmaster"])
 
 
 class ModeVerdictTest(unittest.TestCase):
