@@ -10,6 +10,7 @@ import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.Net;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -111,25 +112,36 @@ final class UpgradeSystemIT {
                 .isTrue();
     }
 
-    /** Returns the largest number of hosts on which an old and a new agent ran at the same moment. */
+    /** Returns the largest number of hosts on which a new agent was about to take over at the same moment. */
     private long upgrade(Lab lab) throws InterruptedException {
         var old = lab.hosts().stream().flatMap(host -> agents(host).stream()).toList();
         assertThat(old).hasSameSizeAs(lab.hosts());
+        var oldIds = lab.hosts().stream().map(UpgradeSystemIT::agentInCharge).toList();
+        assertThat(oldIds).doesNotContain("");
         lab.orchestrator().kill();
         lab.orchestrator().start();
         var most = new AtomicLong();
         var done = time.await(LIMIT, () -> {
-            // A scan takes time. An old agent that is found after all new ones has run together with them.
+            // A scan takes time. So the new agents are found first, and then the old ones that are still in charge.
             var begun = lab.hosts().stream()
                     .filter(host -> agents(host).stream().anyMatch(line -> line.contains(" --replace ")))
                     .toList();
-            var replacing = begun.stream().filter(host -> agents(host).stream().anyMatch(old::contains));
+            var replacing = begun.stream().filter(host -> oldIds.contains(agentInCharge(host)));
             most.accumulateAndGet(replacing.count(), Math::max);
             return lab.hosts().stream().allMatch(host -> isUpgraded(host, old));
         });
         assertThat(done).as("all agents replaced").isTrue();
         assertThat(time.await(LIMIT, lab::isWell)).isTrue();
         return most.get();
+    }
+
+    /** Its process id, or nothing between two agents. The JVM of one that has handed over takes another 300 ms to exit. */
+    private static String agentInCharge(LabHost host) {
+        try {
+            return Files.readString(NODES.resolve(host.instance().value()).resolve("agent/agent.pid"));
+        } catch (IOException removed) {
+            return "";
+        }
     }
 
     private static boolean isUpgraded(LabHost host, List<String> old) {
