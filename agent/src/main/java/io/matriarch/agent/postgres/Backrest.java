@@ -41,6 +41,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -83,9 +84,11 @@ public final class Backrest implements Backups {
         room = new RepositoryRoom(home, disks);
         backup = new BackrestBackup(home, account, ticker);
         retries = new BackupRetries(ticker);
-        expiry = new BackupExpiry(ticker);
-        ownership = new StanzaOwnership(home, account);
-        watch = new ArchiveWatch(home, account, waiting, retries);
+        // pgBackRest fails a backup, an expiry or a change of the stanza while another one runs, in either repository.
+        var stanzaLock = new ReentrantLock();
+        expiry = new BackupExpiry(ticker, stanzaLock);
+        ownership = new StanzaOwnership(home, account, stanzaLock);
+        watch = new ArchiveWatch(home, account, waiting, retries, ownership);
         integrity = new LocalIntegrity(
                 new JobHost(
                         home, account, waiting, InstantSource.system(), new RestoreSources(repositories, inspection)),

@@ -49,15 +49,16 @@ public final class ArchiveWatch {
 
     private record Seen(ArchiveHealth health, long generation) {}
 
-    public ArchiveWatch(Home home, OsAccount account, Waiting waiting, BackupRetries retries) {
+    public ArchiveWatch(
+            Home home, OsAccount account, Waiting waiting, BackupRetries retries, StanzaOwnership ownership) {
         this.home = home;
         this.retries = retries;
+        this.ownership = ownership;
         ticker = waiting.ticker();
         files = new ServerFiles(account);
         archiver = new Archiver(home, waiting);
         inspection = DataInspection.of(home, account);
         damage = new PageDamage(home, files);
-        ownership = new StanzaOwnership(home, account);
     }
 
     /** As of the last look as primary. */

@@ -38,18 +38,17 @@ public final class BackupExpiry {
     private record Due(List<String> command, BackupSpec declared, OwnerCheck check) {}
 
     private final Ticker ticker;
-
-    /** pgBackRest runs no backup beside an expiry. */
-    private final ReentrantLock lock = new ReentrantLock();
-
+    private final ReentrantLock lock;
     private final Map<BackrestRepository, Due> due = new ConcurrentHashMap<>();
 
     private volatile Deadline held;
     private volatile boolean running;
     private volatile Optional<String> failure = Optional.empty();
 
-    public BackupExpiry(Ticker ticker) {
+    /** @param lock held during each backup and each expiry */
+    public BackupExpiry(Ticker ticker, ReentrantLock lock) {
         this.ticker = ticker;
+        this.lock = lock;
         held = Deadline.in(Duration.ZERO, ticker);
     }
 

@@ -16,6 +16,7 @@ import java.io.Serial;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,8 +39,11 @@ public final class StanzaOwnership {
     private final ArchiveGate gate;
     private final DataInspection inspection;
     private final HistoryFiles histories;
+    private final ReentrantLock lock;
 
-    public StanzaOwnership(Home home, OsAccount account) {
+    /** @param lock held while a stanza is created or upgraded */
+    public StanzaOwnership(Home home, OsAccount account, ReentrantLock lock) {
+        this.lock = lock;
         var files = new ServerFiles(account);
         gate = new ArchiveGate(home, files);
         inspection = DataInspection.of(home, account);
@@ -105,7 +109,7 @@ public final class StanzaOwnership {
             return stanza;
         }
         LOG.info("{} has backups of an earlier system with this name; they are kept", repository.name());
-        repository.ask("stanza-upgrade");
+        change(repository, stanza, "stanza-upgrade");
         return read(repository);
     }
 
@@ -114,8 +118,20 @@ public final class StanzaOwnership {
         if (stanza.trouble().isEmpty() && stanza.current().isPresent()) {
             return stanza;
         }
-        repository.ask("stanza-create");
+        change(repository, stanza, "stanza-create");
         return read(repository);
+    }
+
+    /** A backup has the lock already. The regular check does not wait for a backup, which may take hours. */
+    private void change(BackrestRepository repository, Stanza stanza, String command) throws IOException {
+        if (!lock.tryLock()) {
+            throw new IOException(stanza.trouble().orElse(command + " is put off while a backup or an expiry runs"));
+        }
+        try {
+            repository.ask(command);
+        } finally {
+            lock.unlock();
+        }
     }
 
     private static Stanza read(BackrestRepository repository) throws IOException {
@@ -162,7 +178,7 @@ public final class StanzaOwnership {
             LOG.info("took over the stanza in {}", repository.name());
         }
         if (!systemOf(stanza).equals(inspection.system())) {
-            repository.ask("stanza-upgrade");
+            change(repository, stanza, "stanza-upgrade");
         }
     }
 

@@ -28,6 +28,7 @@ import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -37,7 +38,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -261,6 +264,39 @@ class StanzaOwnershipIT {
 
         Herd.assertDone(backUp(rebuilt));
         assertThat(backups("first")).hasSize(1).doesNotContainAnyElementsOf(before);
+    }
+
+    @Test
+    void aBackupWaitsWhileTheRegularCheckUpgradesTheStanza() throws Exception {
+        var host = production(1);
+        var system = host.report().system();
+        Herd.assertDone(host.server().stop(Herd.LIMIT));
+        Herd.assertDone(host.server().deleteData());
+        var rebuilt = rebuild(host, system);
+        var agent = backrest(rebuilt);
+        var check = new FutureTask<>(() -> agent.look(rebuilt.settings(), true));
+        var backup = new FutureTask<>(() -> agent.take(rebuilt.settings(), BackupType.FULL, _ -> {}));
+        // A pipe in place of archive.info keeps stanza-upgrade waiting with its locks.
+        var info = shared.resolve("first/archive/pg-herd/archive.info");
+        var saved = Files.move(info, info.resolveSibling("saved"));
+        assertThat(new ProcessBuilder("mkfifo", "-m", "666", info.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+
+        try (var _ = new RandomAccessFile(info.toFile(), "rw")) {
+            Thread.ofVirtual().start(check);
+            var locks = new BackrestFiles(rebuilt.home()).directory().resolve("lock");
+            Eventually.asserting(
+                    Herd.LIMIT, () -> assertThat(locks).isDirectoryContaining("glob:**/pg-herd-archive*.lock"));
+            Thread.ofVirtual().start(backup);
+            assertThat(backup).failsWithin(Duration.ofSeconds(2)).withThrowableOfType(TimeoutException.class);
+            Files.move(saved, info, StandardCopyOption.ATOMIC_MOVE);
+        }
+
+        Herd.assertDone(backup.get(1, TimeUnit.MINUTES));
+        assertThat(check).succeedsWithin(Herd.LIMIT);
+        assertThat(backups("first")).hasSize(2);
     }
 
     @Test
