@@ -32,6 +32,7 @@ final class PlanReader {
             "sync_strict",
             "sync_node_count",
             "sync_preferred",
+            "failover_delay",
             "standby_cluster",
             "while_building",
             "faults");
@@ -154,7 +155,15 @@ final class PlanReader {
         var strict = !root.has("sync_strict") || flag("sync_strict", root.path("sync_strict"));
         return new SyncLayout(
                 new SyncPolicy(strict, instances(root, "sync_node_count")),
-                instances(root, "sync_preferred").orElse(0));
+                instances(root, "sync_preferred").orElse(0),
+                failoverDelay(root.path("failover_delay")).orElse(Duration.ZERO));
+    }
+
+    private Optional<Duration> failoverDelay(JsonNode node) {
+        return duration("failover_delay", node)
+                .flatMap(delay -> delay.toNanosPart() == 0
+                        ? Optional.of(delay)
+                        : refuse("failover_delay", node, "expected whole seconds, such as 3s"));
     }
 
     private Optional<Integer> instances(JsonNode root, String field) {

@@ -41,6 +41,9 @@ final class PlanWriter {
         if (sync.preferred() > 0) {
             into.put("sync_preferred", sync.preferred());
         }
+        if (sync.failoverDelay().isPositive()) {
+            into.put("failover_delay", Seconds.write(sync.failoverDelay()));
+        }
         if (stored.plan().standbyCluster()) {
             into.put("standby_cluster", true);
         }

@@ -60,7 +60,7 @@ final class TwoSites {
         random = chance.of("sites");
         network = new Network(time, chance.of("network"), settings.calibration().network());
         delay = Duration.ofMillis(random.nextInt(1, MOST_DELAY_MILLIS + 1));
-        var plain = plan.sync().policy().declaredIn(settings.cluster());
+        var plain = plan.sync().declaredIn(settings.cluster());
         var declared = plan.hasCarelessOperator() ? World.withBackups(plan, plain) : plain;
         var isPair = !plan.hasCarelessOperator() || plan.commands().contains(OperatorCommand.WITH_TWO_SITES);
         var first = spec("pg-a", 1, plan.nodes(), declared);

@@ -118,9 +118,7 @@ final class World {
                         CLUSTER,
                         withBackups(
                                 plan,
-                                declared(plan.sync()
-                                        .policy()
-                                        .declaredIn(plan.zones().declaredIn(settings.cluster())))),
+                                declared(plan.sync().declaredIn(plan.zones().declaredIn(settings.cluster())))),
                         Members.of(CLUSTER, plan, chance.of("members"), chance.of("relays")));
         state = ClusterState.unknown(spec.name());
         bounds = settings.bounds();
