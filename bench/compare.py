@@ -21,6 +21,7 @@ HOME = Path(__file__).resolve().parent.parent
 SYSTEMS = {
     s.key: s
     for s in (
+        System("matriarch-default", "Matriarch, default", "matriarch.sh", ("default",), "test"),
         System("matriarch-async", "Matriarch, async", "matriarch.sh", ("1048576",), "test"),
         System("matriarch-quorum", "Matriarch, quorum", "matriarch.sh", ("0",), "test"),
         System("async-no-tls", "Matriarch, async, no TLS", "matriarch.sh", ("1048576", "30", "false"), "test"),

@@ -14,7 +14,7 @@ from harness.options import at_least
 from harness.sampling import collect
 from lab import System
 
-SYSTEMS = {key: compare.SYSTEMS[key] for key in ("matriarch-async", "patroni", "matriarch-quorum")}
+SYSTEMS = {key: compare.SYSTEMS[key] for key in ("matriarch-default", "matriarch-async", "patroni", "matriarch-quorum")}
 
 DESCRIPTION = """\
 Stalls and crashes agents, stalls etcd and drops packets under a healthy primary, with each system in turn. Reports
@@ -23,7 +23,7 @@ Needs root. lab/README.md has the method."""
 EXAMPLES = """\
 examples:
   bench/harm
-  bench/harm --only matriarch-async,patroni --events stall,crash --rounds 3"""
+  bench/harm --only matriarch-default,patroni --events stall,crash --rounds 3"""
 
 
 def options() -> argparse.Namespace:

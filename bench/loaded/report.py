@@ -9,6 +9,8 @@ from harness.outcome import Outcome
 
 # Matriarch, the Patroni it is compared with, and the heading of their ratio.
 PAIRS = (
+    ("matriarch-default", "patroni-sync", "ratio, default to synchronous"),
+    ("matriarch-default", "patroni-fast", "ratio, default to async"),
     ("matriarch-async", "patroni-fast", "ratio, async"),
     ("matriarch-async-9", "patroni-fast", "ratio, async at pg_rto 9"),
     ("matriarch-quorum", "patroni-sync", "ratio, quorum to synchronous"),

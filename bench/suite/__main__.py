@@ -15,7 +15,7 @@ from suite.page import filled, table_in
 
 # A final --out gets a file in the directory of the results.
 BENCHMARKS = {
-    "failover": "failover --load --only matriarch-async,patroni-fast,matriarch-quorum,patroni-sync"
+    "failover": "failover --load --only matriarch-default,matriarch-async,patroni-fast,matriarch-quorum,patroni-sync"
     " --faults switchover,postmaster,host --scale 10 --rate 150 --warm-up 30 --steady 50 --out",
     "harm": "harm --out",
     "cold": "cold --clusters 3 --out",
