@@ -120,11 +120,25 @@ final class PlansTest {
     }
 
     @Test
+    void aPlanSaysWhenAnotherNumberOfStandbysMustConfirm() {
+        var offline = new InstanceSpec(instance(4), new NodeAddress("10.10.10.14"), DeclaredRole.OFFLINE);
+
+        var plan = plan(Scene.aQuorumCluster(), new ClusterCommand.AddInstance(offline));
+
+        assertThat(plan.protection()).contains("each commit waits for any 2 of pg-test-2, pg-test-3, pg-test-4");
+        assertThat(plan.warnings()).singleElement().asString().contains("must confirm", "from 1 to 2");
+        assertThat(plan(Scene.aQuorumCluster(), REMOVE_THIRD).warnings()).isEmpty();
+        assertThat(plan(Scene.aCluster(), new ClusterCommand.AddInstance(offline))
+                        .warnings())
+                .isEmpty();
+    }
+
+    @Test
     void aPlanSaysWhatProtectionIsLeft() {
         assertThat(plan(Scene.aQuorumCluster(), REMOVE_THIRD).protection())
                 .contains(
                         "automatic failover from pg-test-1 to one of: pg-test-2",
-                        "a synchronous standby has every acknowledged commit");
+                        "each commit waits for any 1 of pg-test-2");
         assertThat(plan(Scene.aCluster(), new ClusterCommand.Switchover(Optional.of(instance(2))))
                         .protection()
                         .getFirst())

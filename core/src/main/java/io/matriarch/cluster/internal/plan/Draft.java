@@ -11,6 +11,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.spec.DeclaredRole;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -42,7 +43,7 @@ final class Draft {
                         .filter(member -> member.spec().role() == DeclaredRole.PRIMARY)
                         .map(InstanceState::id)
                         .findFirst());
-        running.addAll(before.members(id -> before.state().isLedBy(id) || NeededStandbys.runs(before, id)));
+        running.addAll(runningBefore());
         events(InstanceAdded.class)
                 .forEach(added -> running.add(added.instance().id()));
     }
@@ -112,18 +113,25 @@ final class Draft {
         protection = List.of(sentence);
     }
 
+    private List<InstanceId> runningBefore() {
+        return before.members(id -> before.state().isLedBy(id) || NeededStandbys.runs(before, id));
+    }
+
+    private static Protection protectionOf(ClusterState state, InstanceId leader, Collection<InstanceId> members) {
+        return new Protection(
+                state,
+                leader,
+                members.stream()
+                        .filter(id -> !id.equals(leader) && state.instance(id).isPresent())
+                        .toList());
+    }
+
     Plan plan(String command) {
-        var left = !protection.isEmpty()
-                ? protection
-                : primary.map(leader -> new Protection(
-                                        after,
-                                        leader,
-                                        running.stream()
-                                                .filter(id -> !id.equals(leader)
-                                                        && after.instance(id).isPresent())
-                                                .toList())
-                                .sentences(before.seen()))
-                        .orElse(List.of());
+        var next = primary.filter(_ -> protection.isEmpty()).map(leader -> protectionOf(after, leader, running));
+        var left = next.map(it -> it.sentences(before.seen())).orElse(protection);
+        var quorumChange = state().leader()
+                .map(leader -> protectionOf(state(), leader.instance(), runningBefore()))
+                .flatMap(present -> next.flatMap(it -> it.quorumChangeSince(present)));
         return new Plan(
                 state().name(),
                 command,
@@ -131,7 +139,7 @@ final class Draft {
                 List.copyOf(clients),
                 List.copyOf(destroys),
                 left,
-                List.copyOf(warnings),
+                Stream.concat(warnings.stream(), quorumChange.stream()).toList(),
                 List.copyOf(harms));
     }
 }

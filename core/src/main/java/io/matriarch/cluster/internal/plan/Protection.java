@@ -2,15 +2,19 @@ package io.matriarch.cluster.internal.plan;
 
 import io.matriarch.cluster.internal.common.MemberNames;
 import io.matriarch.cluster.internal.common.NeededStandbys;
+import io.matriarch.cluster.internal.common.Relays;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.text.Amounts;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** What guards the data of a cluster in {@code state}, while {@code primary} and {@code standbys} run. */
@@ -18,6 +22,27 @@ record Protection(ClusterState state, InstanceId primary, List<InstanceId> stand
 
     List<String> sentences(Observations seen) {
         return List.of(failover(), commits(), backups(seen));
+    }
+
+    /** The synchronous set once all those standbys keep up. */
+    StandbySet synchronous() {
+        var able = standbys.stream()
+                .filter(id -> state.instance(id).orElseThrow().spec().mayAcknowledge()
+                        && Relays.of(state, id).isEmpty())
+                .toList();
+        return state.isQuorum() && NeededStandbys.areEnough(state, primary, able)
+                ? state.standbysOf(Zones.of(state).synchronousFor(primary, able))
+                : StandbySet.NONE;
+    }
+
+    /** Present if another number of standbys has to confirm a commit than under {@code before}. */
+    Optional<String> quorumChangeSince(Protection before) {
+        var present = before.synchronous().acknowledgements();
+        var next = synchronous();
+        return Optional.of("the number of standbys that must confirm a commit of %s changes from %d to %d%s"
+                        .formatted(state.name(), present, next.acknowledgements(), next.isEmpty() ? "" : ": " + next))
+                .filter(_ ->
+                        present != next.acknowledgements() && !NeededStandbys.commitsWait(state, primary, standbys));
     }
 
     private String failover() {
@@ -40,11 +65,11 @@ record Protection(ClusterState state, InstanceId primary, List<InstanceId> stand
         if (NeededStandbys.commitsWait(state, primary, standbys)) {
             return "commits wait, because no synchronous standby is left";
         }
-        if (standbys.isEmpty() || (state.isQuorum() && !NeededStandbys.areEnough(state, primary, standbys))) {
+        if (standbys.isEmpty() || (state.isQuorum() && synchronous().isEmpty())) {
             return "a commit is acknowledged when only the primary has it";
         }
         return state.isQuorum()
-                ? "a synchronous standby has every acknowledged commit"
+                ? "each commit waits for " + synchronous()
                 : "a failover may lose up to %s of commits (pg_rpo)"
                         .formatted(Amounts.bytes(state.settings().rpoBytes()));
     }
