@@ -98,6 +98,15 @@ groups:
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
           runbook: "docs/runbook.md#failoverwouldfail"
 
+      - alert: PrimaryAlone
+        expr: max by (cls) (matriarch_risk_findings{about="alone"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The primary of {{ $labels.cls }} commits without a synchronous standby"
+          description: "New commits may be on one host only, and no automatic failover happens. Run `matriarch list {{ $labels.cls }}`."
+          runbook: "docs/runbook.md#primaryalone"
+
       - alert: SiteLinkBroken
         expr: max by (cls) (matriarch_risk_findings{about="site-link"}) > 0
         for: 5m

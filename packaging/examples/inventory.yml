@@ -16,6 +16,5 @@ all:
         10.10.10.13: { pg_seq: 3, pg_role: replica }
       vars:
         pg_cluster: pg-test
-        pg_rpo: 0 # synchronous replication: a failover loses no acknowledged commit
         pg_users: [ { name: app, password: change-me, login: true } ]
         pg_databases: [ { name: app, owner: app } ]

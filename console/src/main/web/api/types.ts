@@ -293,6 +293,10 @@ export interface Durability {
   mode: "quorum" | "async";
   rpoBytes: number;
   rtoSeconds: number;
+  /** In quorum mode, whether commits wait while no synchronous standby is left. */
+  strict?: boolean;
+  /** In async mode, for how long a primary that is cut off may acknowledge commits that are then lost. */
+  cutOffSeconds?: number;
 }
 
 /** A journal event; its other fields depend on its type. */
@@ -1732,6 +1736,12 @@ export interface Row {
   version?: string;
   /** Version that it would run after a restart. */
   installed_version?: string;
+  /** In quorum mode, whether this replica is in the synchronous set. */
+  synchronous?: boolean;
+  /** In quorum mode, how many synchronous replicas have every commit of this leader, as etcd records it; 0 until one has caught up. */
+  acknowledgements?: number;
+  /** True if its `pg_role` is `offline`. */
+  offline?: boolean;
   /** What its agent reports, if that is reachable. */
   conditions?: Condition[];
 }

@@ -50,7 +50,12 @@ export function Overview({ cluster, samples, button }: Props) {
           {cluster.rows.map((row) => (
             <tr key={row.instance}>
               <th scope="row">{row.instance}</th>
-              <td className="nowrap">{nodes.find(({ id }) => id === row.instance)?.role}</td>
+              <td className="nowrap">
+                {nodes.find(({ id }) => id === row.instance)?.role}
+                {row.offline && ", offline"}
+                {row.acknowledgements !== undefined &&
+                  (row.acknowledgements === 0 ? ", alone" : `, waits for any ${row.acknowledgements}`)}
+              </td>
               <td>
                 <Badge tone={toneOf(row)}>{row.state}</Badge>
               </td>

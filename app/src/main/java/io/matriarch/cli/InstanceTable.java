@@ -24,6 +24,7 @@ public final class InstanceTable {
                 "EPOCH",
                 "VERSION",
                 "INSTALLED",
+                "REPLICATION",
                 "NOTE");
         for (var row : rows) {
             table.add(
@@ -38,8 +39,20 @@ public final class InstanceTable {
                     Long.toString(row.epoch()),
                     row.version().orElse("-"),
                     row.installedVersion().orElse("-"),
+                    replication(row),
                     row.note().orElse(""));
         }
         return table.lines();
+    }
+
+    /** One word, so that the columns before the note can be split at spaces. */
+    private static String replication(RowBody row) {
+        if (!row.role().equals("replica")) {
+            return row.acknowledgements()
+                    .map(count -> count == 0 ? "alone" : "any-" + count)
+                    .orElse("-");
+        }
+        return (row.synchronous().orElse(false) ? "sync" : "async")
+                + (row.offline().orElse(false) ? ",offline" : "");
     }
 }

@@ -20,8 +20,8 @@ final class Act {
 
     private static final Duration LIMIT = Duration.ofSeconds(2 * DemoFiles.RTO_SECONDS + 60);
     private static final String WHY_WAIT =
-            "the host is unreachable, but PostgreSQL may still be accepting writes there. It stops accepting"
-                    + " them before its etcd lease expires, so the failover waits for the lease to expire.";
+            "the primary may only be out of reach for a moment, so the failover waits for pg_failover_delay. Then the"
+                    + " standbys detach, so that it could complete no commit if it still ran.";
 
     private static final Duration POLL = Duration.ofMillis(25);
 

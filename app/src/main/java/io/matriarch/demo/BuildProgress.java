@@ -33,9 +33,7 @@ final class BuildProgress {
         page.events().stream().flatMap(body -> EventBody.read(body).stream()).forEach(this::tell);
         var rows = api.cluster().rows();
         rows.forEach(this::tell);
-        return !rows.isEmpty()
-                && joined.size() == rows.size() - 1
-                && rows.stream().allMatch(RowBody::isWell);
+        return !rows.isEmpty() && joined.size() == rows.size() - 1 && Stage.isWell(rows);
     }
 
     private void tell(ClusterEvent event) {

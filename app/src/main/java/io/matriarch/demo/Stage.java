@@ -44,6 +44,12 @@ record Stage(
     /** Whether one leads and all others stream from it. */
     boolean isWell() {
         var rows = api.cluster().rows();
-        return rows.size() == nodes.size() && rows.stream().allMatch(RowBody::isWell);
+        return rows.size() == nodes.size() && isWell(rows);
+    }
+
+    /** A fault before every standby is synchronous could need an operator. */
+    static boolean isWell(List<RowBody> rows) {
+        return rows.stream().allMatch(row -> row.isWell() && row.synchronous().orElse(true))
+                && !RowBody.awaitSynchronousStandby(rows);
     }
 }

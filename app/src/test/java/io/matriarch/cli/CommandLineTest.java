@@ -531,7 +531,7 @@ class CommandLineTest {
         Files.writeString(file, Files.readString(file).replace("pg_frobnicate: 7", "pg_rop: 0"));
         assertThat(matriarch("apply", file.toString(), "--dry-run").out())
                 .contains(
-                        "durability of pg-new: async; a failover may lose acknowledged writes (pg_rpo 1.0 MB)",
+                        "durability of pg-new: async; a failover may lose acknowledged writes (pg_rpo 1.0 MB): those of up to 8 s",
                         "warning: line 6: pg_rop is unknown and has no effect; did you mean pg_rpo?");
 
         var strict = matriarch("apply", file.toString(), "--strict");
@@ -541,7 +541,7 @@ class CommandLineTest {
 
         Files.writeString(file, Files.readString(file).replace("pg_rop", "pg_rpo"));
         assertThat(matriarch("apply", file.toString(), "--dry-run", "--strict").out())
-                .contains("durability of pg-new: quorum");
+                .contains("durability of pg-new: quorum", "forces it", "canceled", "synchronous_commit");
     }
 
     @Test

@@ -4,16 +4,28 @@ import static io.matriarch.testing.Scene.aCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.cluster.LiveInputs;
+import io.matriarch.explain.KeptDefaults;
 import io.matriarch.http.TestApi;
+import io.matriarch.http.wire.RowBody;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
+import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.event.ClusterResumed;
+import io.matriarch.protocol.event.InstanceAdded;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.NameList;
 import io.matriarch.protocol.internal.sync.DurabilityReport;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Failures;
@@ -148,8 +160,50 @@ class ExplainCommandsTest {
     }
 
     @Test
+    void listsTheSynchronousStandbysAndReportsAPrimaryThatIsAlone() throws Exception {
+        var offline = new InstanceSpec(Scene.instance(4), new NodeAddress("10.10.10.14"), DeclaredRole.OFFLINE);
+        var scene = Scene.aQuorumCluster().happened(new InstanceAdded(offline, TestApi.START));
+        scene.happened(new ClusterReconfigured(
+                new SyncPolicy(false, Optional.empty()).declaredIn(scene.state().settings()), TestApi.START));
+        given(scene);
+        api.clusters.show(
+                Scene.CLUSTER,
+                TestApi.row(Scene.instance(1), "10.10.10.11", "leader", "running"),
+                TestApi.row(Scene.instance(2), "10.10.10.12", "replica", "streaming"),
+                TestApi.row(Scene.instance(4), "10.10.10.14", "replica", "streaming"));
+
+        assertThat(matriarch("list").out().lines().map(line -> line.substring(line.lastIndexOf(' ') + 1)))
+                .containsExactly("NOTE", "any-1", "sync", "async,offline");
+        assertThat(RowBody.awaitSynchronousStandby(rows())).isFalse();
+
+        scene.recorded(StandbyRecord.settled(new Epoch(1), StandbySet.NONE), 9);
+        api.clusters.observe(LiveInputs.of(scene.state(), scene.seen(), scene.now(), Optional.empty()));
+
+        assertThat(matriarch("list").out()).contains("alone").doesNotContain(" sync");
+        assertThat(RowBody.awaitSynchronousStandby(rows())).isTrue();
+        assertThat(matriarch("risk", "pg-test").out()).contains("commits without a synchronous standby");
+        assertThat(api.get("/metrics").response().body())
+                .contains("matriarch_risk_findings{about=\"alone\",cls=\"pg-test\"} 1");
+    }
+
+    private List<RowBody> rows() throws Exception {
+        return List.of(JsonMapper.builder()
+                .findAndAddModules()
+                .build()
+                .readValue(matriarch("list", "--output", "json").out(), RowBody[].class));
+    }
+
+    @Test
     void showsTheRiskAsTextAndAsMetrics() throws Exception {
-        given(aCluster().happened(new ClusterPaused(TestApi.START)));
+        var scene = aCluster().happened(new ClusterPaused(TestApi.START));
+        given(scene);
+        assertThat(api.get("/metrics").response().body())
+                .contains(
+                        "matriarch_risk_findings{about=\"defaults\",cls=\"pg-test\"} 2",
+                        "matriarch_risk_findings{about=\"successor\",cls=\"pg-test\"} 0");
+        api.clusters.append(
+                Scene.CLUSTER,
+                new ClusterReconfigured(KeptDefaults.in(scene.state()).settings(), TestApi.START));
         assertThat(matriarch("risk").out()).containsPattern("pg-test +critical +pg-test-1 +- +- +- +paused");
         assertThat(api.get("/metrics").response().body())
                 .contains(
@@ -168,15 +222,18 @@ class ExplainCommandsTest {
     @Test
     void theLossIsNotNoneBesideUnloggedTables() {
         var unlogged = new NameList(List.of("shop.public.cache"), 3);
-        given(Scene.aQuorumCluster()
-                .withDurability(1, new DurabilityReport(List.of(), 0, NameList.NONE, unlogged, NameList.of("locked"))));
+        var scene = Scene.aQuorumCluster()
+                .withDurability(1, new DurabilityReport(List.of(), 0, NameList.NONE, unlogged, NameList.of("locked")));
+        given(scene.happened(
+                new ClusterReconfigured(KeptDefaults.in(scene.state()).settings(), TestApi.START)));
 
         assertThat(matriarch("risk", "pg-test").out())
                 .contains(
                         "pg-test: ok",
                         "Data loss  only in unlogged tables",
                         "would be empty: shop.public.cache and 2 more",
-                        "not known: locked");
+                        "not known: locked",
+                        "canceled it or lowered synchronous_commit");
         assertThat(matriarch("risk").out()).contains("0 B or more");
     }
 

@@ -66,10 +66,7 @@ class PoolLimitsTest {
         assertThat(limits("true", open, 1).databases())
                 .hasSize(4)
                 .allMatch(database -> database.most().equals(Optional.of(10)));
-        assertThat(limits("false", open, 1).excess())
-                .get()
-                .asString()
-                .contains("any number of", "pgbouncer_limit_pools: true");
+        assertThat(limits("false", open, 1).excess()).get().asString().contains("any number of");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.matriarch.explain.internal.access.AccessNotices;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.failover.Timings;
+import io.matriarch.inventory.internal.defaults.ChangedDefaults;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.StandbyName;
@@ -86,6 +87,7 @@ public final class RiskAssessment {
         findClosedPort(primary);
         findMissingAgent(primary);
         findObstacles(ruling, primary);
+        findLonePrimary(primary);
         findConditions();
         findDrainedHosts();
         var successor = ruling.target().filter(_ -> !state.isOutdated());
@@ -99,11 +101,12 @@ public final class RiskAssessment {
         var integrity = new IntegrityRisk(state, seen, live.at());
         findings.addAll(integrity.findings());
         live.ages().ifPresent(ages -> findings.addAll(AgeRisk.of(primary, ages)));
-        live.disks().ifPresent(disks -> findings.addAll(DiskRisk.of(state.settings(), disks)));
+        live.disks().ifPresent(disks -> findings.addAll(DiskRisk.of(disks)));
         PoolLimits.of(state.settings())
                 .filter(PoolLimits::isInForce)
                 .flatMap(PoolLimits::excess)
                 .ifPresent(text -> findings.add(Risk.Finding.warning("pools-exceed-connections", text)));
+        ChangedDefaults.waiting(state).forEach(text -> findings.add(Risk.Finding.warning("default-waiting", text)));
         live.site().flatMap(site -> SiteRisk.of(state.name(), site)).ifPresent(findings::add);
         findings.sort(Comparator.comparing(finding -> !finding.prevents()));
         var loss = successor.map(_ -> ruling.loss().orElse(PossibleLoss.NONE));
@@ -138,6 +141,23 @@ public final class RiskAssessment {
                     "access-rule-bypassed",
                     "PgBouncer admits logins that the access rules refuse: %s; `matriarch apply` closes that"
                             .formatted(LostAccess.list(roles))));
+        }
+    }
+
+    /** By the record in etcd, because the primary commits alone only once that is written. */
+    private void findLonePrimary(InstanceId primary) {
+        var set = forecast.seen()
+                .standbysOf(state.leader().orElseThrow().epoch())
+                .map(stored -> stored.record().current())
+                .orElse(state.standbys());
+        if (state.isQuorum()
+                && !SyncPolicy.of(state.settings()).strict()
+                && state.instances().size() > 1
+                && set.isEmpty()) {
+            findings.add(Risk.Finding.critical(
+                    "primary-alone",
+                    "%s commits without a synchronous standby: new commits may be on its host only, and no automatic failover happens until a standby has caught up; see `matriarch list %s`"
+                            .formatted(primary, state.name())));
         }
     }
 

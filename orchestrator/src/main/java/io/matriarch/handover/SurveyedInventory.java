@@ -10,6 +10,7 @@ import io.matriarch.handover.HostSurvey.Patroni;
 import io.matriarch.inventory.InventoryError;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
+import io.matriarch.inventory.internal.defaults.ChangedDefaults;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.member.AdoptedNames;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -288,6 +289,13 @@ final class SurveyedInventory {
                         "pgbouncer_exporter_enabled",
                         "pg_etcd_compaction")
                 .forEach(key -> node.put(key, false));
+        ChangedDefaults.ALL.stream()
+                .filter(change -> !node.has(change.key()))
+                .forEach(change -> node.set(
+                        change.key(),
+                        change.formerValue().equals("false")
+                                ? node.booleanNode(false)
+                                : node.textNode(change.formerValue())));
     }
 
     private void addReplication(ObjectNode node) {

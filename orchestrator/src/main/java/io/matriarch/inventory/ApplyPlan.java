@@ -7,6 +7,7 @@ import io.matriarch.inventory.PlanStep.Drop;
 import io.matriarch.inventory.PlanStep.KeepUndeclared;
 import io.matriarch.inventory.PlanStep.RegisterCluster;
 import io.matriarch.inventory.PlanStep.Unchanged;
+import io.matriarch.inventory.internal.defaults.ChangedDefaults;
 import io.matriarch.inventory.internal.site.SitePairs;
 import io.matriarch.inventory.internal.variable.Declarations;
 import io.matriarch.inventory.internal.variable.IgnoredKeys;
@@ -105,7 +106,9 @@ public record ApplyPlan(List<PlanStep> steps) {
                     .flatMap(upstream -> Optional.ofNullable(tenants.get(upstream.address())))
                     .flatMap(copied -> Optional.ofNullable(current.get(copied.cluster())))
                     .ifPresent(copied -> contradictions.checkReplicator(declared.spec(), copied));
+            ChangedDefaults.refusals(declared, state).forEach(rule -> contradictions.add(name.value(), "", rule));
             steps.addAll(steps(declared.spec(), state, running, now));
+            ChangedDefaults.planned(declared, state).forEach(what -> steps.add(new PlanStep.TakeDefault(name, what)));
         });
         return errors.isEmpty() ? new Outcome.Planned(new ApplyPlan(steps)) : new Outcome.Contradicted(errors);
     }

@@ -1,5 +1,7 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.HostLookup;
+import io.matriarch.inventory.internal.defaults.ChangedDefaults;
 import io.matriarch.inventory.internal.member.TagReader;
 import io.matriarch.inventory.internal.member.UpstreamReader;
 import io.matriarch.inventory.internal.member.ZoneReader;
@@ -43,12 +45,14 @@ final class ClusterReader {
     private final TypedReader reader;
     private final SettingsReader settings;
     private final OwnSettingsReader own;
+    private final HostLookup.Purpose purpose;
 
     /**
      * @param infra addresses of the hosts in the group of that name
      */
-    ClusterReader(TypedReader reader, List<String> infra) {
+    ClusterReader(TypedReader reader, List<String> infra, HostLookup.Purpose purpose) {
         this.reader = reader;
+        this.purpose = purpose;
         settings = new SettingsReader(reader, infra);
         own = new OwnSettingsReader(settings, reader.findings());
     }
@@ -152,8 +156,6 @@ final class ClusterReader {
                     own.of(member.host(), shared)));
             variables.put(id, new VariableNodes(member.host().variables()));
         }
-        new ZoneReader(reader).check(primary.get().host(), shared, instances);
-        SyncNotices.add(reader.findings(), primary.get().host(), shared, instances);
         var declared = settings.read(primary.get().host());
         reader.findings()
                 .budget()
@@ -176,8 +178,22 @@ final class ClusterReader {
                         declared.backupSecrets(),
                         declared.baselines(),
                         variables))
+                .map(read -> withDefaults(read, primary.get(), members))
                 .map(read -> new RestLogin(reader).addTo(read, primary.get().host()))
                 .map(new AdoptedSettings(reader.findings(), primary.get().host())::addTo);
+    }
+
+    /** The durability mode depends on the members, so what depends on the mode is checked last. */
+    private DeclaredCluster withDefaults(DeclaredCluster read, Identity primary, List<Identity> members) {
+        var cluster =
+                purpose == HostLookup.Purpose.ADOPT ? ChangedDefaults.asFound(read) : ChangedDefaults.applied(read);
+        var spec = cluster.spec();
+        if (spec.settings().rpoBytes() != 0 && ChangedDefaults.isDeclared(ChangedDefaults.DURABILITY, read)) {
+            members.forEach(new TagReader(reader)::noteSyncTagsInAsyncMode);
+        }
+        new ZoneReader(reader).check(primary.host(), spec.settings(), spec.instances());
+        SyncNotices.add(reader.findings(), primary.host(), spec.settings(), spec.instances());
+        return cluster;
     }
 
     private void refuseSecondSeq(String name, List<Identity> members) {

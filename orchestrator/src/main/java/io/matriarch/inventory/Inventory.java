@@ -42,7 +42,7 @@ public record Inventory(
 
     /** The same, with no default retention for the clusters whose existing backups it would expire. */
     public Inventory withDefaults(Map<ClusterName, ClusterState> current, Set<ClusterName> wouldExpire) {
-        return NewClusterDefaults.decided(
+        return PoolNotices.added(
                 TlsDefaults.decided(
                         UnsaidBackups.decided(SitePairs.inForce(this, current), current, wouldExpire), current),
                 current);

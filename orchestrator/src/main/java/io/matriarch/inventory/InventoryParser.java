@@ -102,8 +102,9 @@ public final class InventoryParser {
         var hosts = ClusterDefaults.applied(HostVariables.all(graph.get(), findings), lookup, findings);
         reader.addresses().learn(hosts, lookup.current());
         var etcd = etcdEndpoints(graph.get(), hosts, reader);
-        var clusters =
-                new ClusterReader(reader, List.copyOf(graph.get().hostsOf(INFRA).keySet())).read(hosts, graph.get());
+        var clusters = new ClusterReader(
+                        reader, List.copyOf(graph.get().hostsOf(INFRA).keySet()), lookup.purpose())
+                .read(hosts, graph.get());
 
         var names = new HostLineReader(reader).read(hosts);
         return findings.anyErrors()

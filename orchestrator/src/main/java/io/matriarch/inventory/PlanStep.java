@@ -24,6 +24,7 @@ public sealed interface PlanStep {
             case RegisterCluster s -> true;
             case AddInstance s -> true;
             case ChangeSettings s -> true;
+            case TakeDefault s -> true;
             case Drop s -> true;
             case Promote s -> true;
             case Restart s -> true;
@@ -47,6 +48,7 @@ public sealed interface PlanStep {
                                         .collect(Collectors.joining(", ")));
             case AddInstance s -> "%s: add %s".formatted(s.cluster(), describe(s.instance()));
             case ChangeSettings s -> "%s: change %s".formatted(s.cluster(), SettingDifference.list(s.differences()));
+            case TakeDefault s -> "%s: %s".formatted(s.cluster(), s.what());
             case Promote s ->
                 "%s: PROMOTE the standby cluster: it starts accepting writes and stops replicating from %s"
                         .formatted(s.cluster(), s.from());
@@ -127,6 +129,9 @@ public sealed interface PlanStep {
             differences = List.copyOf(differences);
         }
     }
+
+    /** An existing cluster gets a default that it did not have. */
+    record TakeDefault(ClusterName cluster, String what) implements PlanStep {}
 
     /** What the file declares to be absent goes, if it is there. */
     record Drop(ClusterName cluster, Farewell farewell) implements PlanStep {}

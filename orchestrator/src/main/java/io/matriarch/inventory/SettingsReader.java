@@ -216,7 +216,7 @@ final class SettingsReader {
         host.get("pg_rpo")
                 .filter(_ -> declared > 0)
                 .ifPresent(value -> reader.findings()
-                        .adjusted(value, "pg_conf crit.yml implies no data loss, so pg_rpo is treated as 0"));
+                        .adjusted(value, "pg_conf crit.yml implies quorum mode, so pg_rpo is treated as 0"));
         return 0;
     }
 

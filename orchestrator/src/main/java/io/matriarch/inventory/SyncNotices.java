@@ -29,7 +29,7 @@ final class SyncNotices {
                 && policy.nodeCount().isEmpty()
                 && instances.stream()
                         .anyMatch(instance -> instance.patroni().syncPriority() > PatroniTags.USUAL_PRIORITY)) {
-            notice.accept("sync_priority", "above 1 has no effect without pg_rpo: 0 and pg_sync_node_count");
+            notice.accept("sync_priority", "above 1 has no effect without pg_sync_node_count");
         }
         if (!quorum) {
             Stream.of(NamedSetting.SYNC_STRICT, NamedSetting.SYNC_NODE_COUNT)

@@ -51,7 +51,8 @@ class RiskTest {
     private static ClusterView view(
             Scene scene, SortedMap<InstanceId, ArchiveReport> archives, Optional<Refusal> refusal) {
         var live = LiveInputs.of(scene.state(), scene.seen(), scene.now(), refusal);
-        return new ClusterView(scene.state(), 9, List.of(), archives, new TreeMap<>(), Optional.of(live));
+        return new ClusterView(
+                KeptDefaults.in(scene.state()), 9, List.of(), archives, new TreeMap<>(), Optional.of(live));
     }
 
     private static Risk risk(Scene scene) {
@@ -65,6 +66,7 @@ class RiskTest {
     @Test
     void isCriticalWhileAnAccessRuleIsBypassed() {
         var declared = Inventories.orders(
+                "pg_rpo: 1MB",
                 "pg_users: [ { name: clerk, password: c } ]",
                 "pg_hba_rules: [ { user: clerk, addr: world, auth: deny } ]");
         var before = aCluster().happened(new ClusterReconfigured(declared.spec().settings(), Instant.EPOCH));
@@ -221,7 +223,12 @@ class RiskTest {
         var unconnected = new LiveInputs(live.at(), live.observed(), List.of(), Optional.empty());
 
         var risk = RiskAssessment.of(new ClusterView(
-                scene.state(), 9, List.of(), new TreeMap<>(), new TreeMap<>(), Optional.of(unconnected)));
+                KeptDefaults.in(scene.state()),
+                9,
+                List.of(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                Optional.of(unconnected)));
 
         assertThat(risk.level()).isEqualTo("critical");
         assertThat(codes(risk)).containsExactly("commits-wait", "no-standby");
@@ -248,7 +255,20 @@ class RiskTest {
         assertThat(codes(risk(scene))).isEmpty();
         assertThat(risk(scene).outageSeconds().orElseThrow()).isBetween(3.0, 4.0);
         assertThat(codes(risk(scene.recorded(StandbyRecord.settled(new Epoch(1), StandbySet.NONE), 9))))
-                .containsExactly("no-quorum");
+                .containsExactly("no-quorum", "primary-alone");
+    }
+
+    @Test
+    void namesEachDefaultThatWaitsForTheNextApply() {
+        var scene = aCluster();
+        var live = LiveInputs.of(scene.state(), scene.seen(), scene.now(), Optional.empty());
+
+        var risk = RiskAssessment.of(
+                new ClusterView(scene.state(), 9, List.of(), new TreeMap<>(), new TreeMap<>(), Optional.of(live)));
+
+        assertThat(risk.level()).isEqualTo("warning");
+        assertThat(codes(risk)).containsOnly("default-waiting");
+        assertThat(risk.findings().getFirst().message()).contains("matriarch apply", "pg_rpo: 1048576");
     }
 
     @Test

@@ -45,7 +45,7 @@ final class SiteRiskTest {
                 List.of());
 
         var risk = RiskAssessment.of(new ClusterView(
-                cluster.state(),
+                KeptDefaults.in(cluster.state()),
                 1,
                 List.of(),
                 new TreeMap<>(),

@@ -44,8 +44,8 @@ class ZoneExplanationTest {
 
     private static Risk risk(Scene scene) {
         var live = LiveInputs.of(scene.state(), scene.seen(), scene.now(), Optional.empty());
-        return RiskAssessment.of(
-                new ClusterView(scene.state(), 9, List.of(), new TreeMap<>(), new TreeMap<>(), Optional.of(live)));
+        return RiskAssessment.of(new ClusterView(
+                KeptDefaults.in(scene.state()), 9, List.of(), new TreeMap<>(), new TreeMap<>(), Optional.of(live)));
     }
 
     private static List<String> findings(Scene scene) {

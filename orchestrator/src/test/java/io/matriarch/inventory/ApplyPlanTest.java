@@ -86,10 +86,11 @@ public class ApplyPlanTest {
 
     @Test
     void addsInstancesAndNamesWhatChanges() {
-        var before = ordersWith("pg_parameters: { work_mem: 4MB }", "pg_users: [{ name: old }]")
+        var before = ordersWith("pg_rpo: 1MB", "pg_parameters: { work_mem: 4MB }", "pg_users: [{ name: old }]")
                 .replace("        10.1.0.2: { pg_seq: 2, pg_role: replica }\n", "");
         var after = ordersWith(
                 "pg_rto: 20",
+                "pg_rpo: 1MB",
                 "pg_parameters: { work_mem: 8MB, jit: off }",
                 "pg_users: [{ name: app }]",
                 "pg_databases: [{ name: shop }]");
@@ -223,11 +224,11 @@ public class ApplyPlanTest {
 
     @Test
     void saysHowAnInstanceIsUsedFromNowOn() {
-        var after = ordersWith()
+        var after = ordersWith("pg_rpo: 0")
                 .replace("pg_seq: 2, pg_role: replica", "pg_seq: 2, pg_role: offline")
                 .replace("pg_seq: 3, pg_role: offline", "pg_seq: 3, pg_role: replica, patroni_tags: { nosync: true }");
 
-        assertThat(sentences(after, Map.of(ORDERS, running(ordersWith()))))
+        assertThat(sentences(after, Map.of(ORDERS, running(ordersWith("pg_rpo: 0")))))
                 .containsExactly(
                         "orders: change orders-2 to offline (currently replica)",
                         "orders: change orders-3 to replica (nosync) (currently offline)");

@@ -38,6 +38,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +64,13 @@ class InventorySettingsTest {
         var settings = orders().spec().settings();
         assertThat(settings)
                 .isEqualTo(ClusterSettings.defaults()
+                        .withBounds(ClusterSettings.DEFAULT_RTO, 0)
+                        .withNamed(new TreeMap<>(Map.of(
+                                "pg_sync_strict", "false",
+                                "pg_failover_delay", "3s",
+                                "pg_disk_full_read_only", "true",
+                                "pgbouncer_limit_pools", "true",
+                                "pg_replica_max_lag", "30s")))
                         .withPeriphery(settings.around())
                         .withInterior(settings.inside()));
     }
@@ -118,7 +126,7 @@ class InventorySettingsTest {
 
         var inventory = accepted(ordersWith("pg_conf: crit.yml", "pg_rpo: 1000"));
         assertNotices(inventory, Kind.ADJUSTED)
-                .contains("pg_conf crit.yml implies no data loss, so pg_rpo is treated as 0");
+                .contains("pg_conf crit.yml implies quorum mode, so pg_rpo is treated as 0");
     }
 
     @Test

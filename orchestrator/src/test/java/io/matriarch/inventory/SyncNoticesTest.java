@@ -31,7 +31,7 @@ class SyncNoticesTest {
 
     @Test
     void eachSettingWithoutItsEffectGetsOne() {
-        assertThat(notices("pg_sync_strict: true, pg_sync_node_count: 1", ""))
+        assertThat(notices("pg_rpo: 1MB, pg_sync_strict: true, pg_sync_node_count: 1", ""))
                 .hasSize(2)
                 .allMatch(notice -> notice.contains("no effect without quorum mode"));
         assertThat(notices("pg_rpo: 0, pg_sync_node_count: 2", "nosync: true"))

@@ -92,7 +92,8 @@ class TypedValuesTest {
     @Test
     void ignoresWhatOnlyAnsibleUnderstands() {
         var inventory = accepted(ordersWith("ansible_user: '{{ admin }}'"));
-        assertThat(cluster(inventory, "orders").spec().settings().named()).isEmpty();
+        assertThat(cluster(inventory, "orders").spec().settings().declared(NamedSetting.SSH_USER))
+                .isEmpty();
         assertNotices(inventory, Kind.ADJUSTED).singleElement().asString().contains("ansible_user", "ignored");
     }
 }

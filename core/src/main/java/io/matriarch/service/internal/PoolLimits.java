@@ -3,6 +3,7 @@ package io.matriarch.service.internal;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.spec.TuningSpec;
@@ -115,12 +116,23 @@ public final class PoolLimits {
         if (most < maxConnections()) {
             return Optional.empty();
         }
-        var remedy = isInForce()
-                ? "lower pool_size, pool_reserve or pool_connlimit, or raise pg_max_conn"
-                : "set %s: true to limit them, or false to silence this notice"
-                        .formatted(NamedSetting.POOLER_LIMITS_POOLS.key());
+        var remedy = "lower pool_size, pool_reserve or pool_connlimit, or raise pg_max_conn";
         return Optional.of("PgBouncer's pools can open %s connections, and max_connections is %d; %s"
                 .formatted(most >= UNLIMITED ? "any number of" : Long.toString(most), maxConnections(), remedy));
+    }
+
+    /** Whether the pools could exceed their part without the limits. */
+    public boolean limitsAnyPool() {
+        return isNeeded;
+    }
+
+    /** Whether any client keeps its server connection until it disconnects. */
+    public boolean hasSessionPools() {
+        var session = Optional.of(PoolMode.SESSION);
+        return pooler.mode() == PoolMode.SESSION
+                || pooler.databases().stream()
+                        .anyMatch(database -> database.mode().equals(session))
+                || pooler.users().stream().anyMatch(user -> user.mode().equals(session));
     }
 
     public boolean isInForce() {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.explain.internal.plan.PlanBody;
 import io.matriarch.explain.internal.plan.Planned;
+import io.matriarch.failover.Timings;
 import io.matriarch.inventory.InventoryNotice;
 import io.matriarch.inventory.PlanStep;
 import io.matriarch.protocol.id.ClusterName;
@@ -12,6 +13,7 @@ import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.OneOf;
 import io.matriarch.protocol.internal.schema.Range;
 import io.matriarch.protocol.internal.schema.Schema;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -144,6 +146,7 @@ public record ApplyBody(
                 case PlanStep.RegisterCluster s -> "register-cluster";
                 case PlanStep.AddInstance s -> "add-instance";
                 case PlanStep.ChangeSettings s -> "change-settings";
+                case PlanStep.TakeDefault s -> "change-settings";
                 case PlanStep.Drop s -> "drop";
                 case PlanStep.Promote s -> "promote";
                 case PlanStep.Restart s -> "restart";
@@ -200,15 +203,30 @@ public record ApplyBody(
         }
     }
 
-    /** What a failover of a cluster may cost, as declared. */
+    /**
+     * What a failover of a cluster may cost, as declared.
+     *
+     * @param strict in quorum mode, whether commits wait while no synchronous standby is left
+     * @param cutOffSeconds in async mode, for how long a primary that is cut off may acknowledge commits that are then lost
+     */
     @Schema("Durability")
-    public record Durability(@OneOf({"quorum", "async"}) String mode, long rpoBytes, long rtoSeconds) {
+    public record Durability(
+            @OneOf({"quorum", "async"}) String mode,
+            long rpoBytes,
+            long rtoSeconds,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> strict,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> cutOffSeconds) {
 
         public static Durability of(ClusterSettings settings) {
+            var isQuorum = settings.rpoBytes() == 0;
+            var lease = Timings.of(settings).lease();
             return new Durability(
-                    settings.rpoBytes() == 0 ? "quorum" : "async",
+                    isQuorum ? "quorum" : "async",
                     settings.rpoBytes(),
-                    settings.rto().toSeconds());
+                    settings.rto().toSeconds(),
+                    Optional.of(SyncPolicy.of(settings).strict()).filter(_ -> isQuorum),
+                    Optional.of(Math.ceilDiv(lease.ttl().minus(lease.margin()).toMillis(), 1_000L))
+                            .filter(_ -> !isQuorum));
         }
     }
 }

@@ -65,6 +65,9 @@ public record ClusterBody(
                 view.rows().stream()
                         .map(row -> RowBody.of(
                                 row,
+                                state,
+                                view.live()
+                                        .flatMap(live -> live.observed().key().standbys()),
                                 view.live()
                                         .map(live -> live.conditionsOf(row.instance()))
                                         .orElse(List.of())))

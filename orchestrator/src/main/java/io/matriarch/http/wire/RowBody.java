@@ -4,6 +4,9 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.condition.Condition;
@@ -11,10 +14,13 @@ import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.OneOf;
 import io.matriarch.protocol.internal.schema.Range;
 import io.matriarch.protocol.internal.schema.Schema;
+import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.ServerVersion;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 
 /**
  * Current state of an instance.
@@ -30,6 +36,9 @@ import java.util.SortedMap;
  * @param advice persistent limitations of the host, each with its remedy
  * @param version version of the running server, such as {@code 17.9}
  * @param installedVersion version that it would run after a restart
+ * @param synchronous in quorum mode, whether this replica is in the synchronous set
+ * @param acknowledgements in quorum mode, how many synchronous replicas have every commit of this leader, as etcd records it; 0 until one has caught up
+ * @param offline true if its {@code pg_role} is {@code offline}
  * @param conditions what its agent reports, if that is reachable
  */
 @Schema("Row")
@@ -50,6 +59,12 @@ public record RowBody(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("installed_version")
         Optional<String> installedVersion,
 
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> synchronous,
+
+        @Range(min = 0) @JsonInclude(JsonInclude.Include.NON_ABSENT)
+        Optional<Integer> acknowledgements,
+
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> offline,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ConditionBody> conditions) {
 
     /**
@@ -61,87 +76,17 @@ public record RowBody(
     @Schema("Condition")
     public record ConditionBody(String code, SortedMap<String, String> values, String message) {}
 
-    /** Without conditions. */
-    public RowBody(
-            String cluster,
-            String instance,
-            String host,
-            int port,
-            String role,
-            String state,
-            Optional<Integer> timeline,
-            Optional<Long> lagBytes,
-            long epoch,
-            Optional<String> note,
-            Optional<List<String>> advice,
-            Optional<String> version,
-            Optional<String> installedVersion) {
-        this(
-                cluster,
-                instance,
-                host,
-                port,
-                role,
-                state,
-                timeline,
-                lagBytes,
-                epoch,
-                note,
-                advice,
-                version,
-                installedVersion,
-                List.of());
-    }
-
-    /** Without versions. */
-    public RowBody(
-            String cluster,
-            String instance,
-            String host,
-            int port,
-            String role,
-            String state,
-            Optional<Integer> timeline,
-            Optional<Long> lagBytes,
-            long epoch,
-            Optional<String> note,
-            Optional<List<String>> advice) {
-        this(
-                cluster,
-                instance,
-                host,
-                port,
-                role,
-                state,
-                timeline,
-                lagBytes,
-                epoch,
-                note,
-                advice,
-                Optional.empty(),
-                Optional.empty());
-    }
-
-    /** Without advice. */
-    public RowBody(
-            String cluster,
-            String instance,
-            String host,
-            int port,
-            String role,
-            String state,
-            Optional<Integer> timeline,
-            Optional<Long> lagBytes,
-            long epoch,
-            Optional<String> note) {
-        this(cluster, instance, host, port, role, state, timeline, lagBytes, epoch, note, Optional.empty());
-    }
-
     public static RowBody of(ClusterView.Row row) {
-        return of(row, List.of());
+        return of(row, ClusterState.unknown(row.instance().cluster()), Optional.empty(), List.of());
     }
 
-    static RowBody of(ClusterView.Row row, List<Condition> conditions) {
+    /** @param stored the synchronous sets in etcd, which the primary follows; the journal's choice comes a moment earlier */
+    static RowBody of(
+            ClusterView.Row row, ClusterState state, Optional<StandbyRecord> stored, List<Condition> conditions) {
+        var leader = state.leader().filter(_ -> state.isQuorum() && !state.isOutdated());
+        var record = leader.flatMap(it -> stored.filter(sets -> sets.epoch().equals(it.epoch())));
+        var set = leader.map(_ -> record.map(StandbyRecord::current).orElse(state.standbys()));
+        var leads = state.isLedBy(row.instance());
         return new RowBody(
                 row.instance().cluster().value(),
                 row.instance().value(),
@@ -156,9 +101,29 @@ public record RowBody(
                 Optional.of(row.advice()).filter(some -> !some.isEmpty()),
                 row.version().map(ServerVersion::toString),
                 row.installedVersion().map(ServerVersion::toString),
+                set.filter(_ -> !leads).map(it -> it.standbys().contains(row.instance())),
+                record.filter(_ -> leads)
+                        .flatMap(sets -> sets.inForce().stream()
+                                .map(StandbySet::acknowledgements)
+                                .min(Comparator.naturalOrder())),
+                state.instance(row.instance())
+                        .map(member -> member.spec().role() == DeclaredRole.OFFLINE)
+                        .filter(isOffline -> isOffline),
                 conditions.stream()
                         .map(one -> new ConditionBody(one.code(), one.values(), one.message()))
                         .toList());
+    }
+
+    /** Whether a cluster of these rows is in quorum mode and has a streaming replica, but none that has every commit yet. */
+    public static boolean awaitSynchronousStandby(List<RowBody> rows) {
+        var covered = rows.stream()
+                .filter(row -> row.acknowledgements().orElse(0) > 0)
+                .map(RowBody::cluster)
+                .collect(Collectors.toSet());
+        return rows.stream()
+                .anyMatch(row -> row.synchronous().isPresent()
+                        && row.state().equals("streaming")
+                        && !covered.contains(row.cluster()));
     }
 
     /** Whether nothing is left to be done for it: a leader runs, a replica streams and has caught up, or is late because it is to be. */

@@ -14,10 +14,17 @@ import java.util.function.Function;
  *
  * @param resolver returns the addresses of each name within a deadline; a name may be missing
  * @param current the clusters whose recorded names count where the resolver has no answer
- * @param creates whether any other cluster of the inventory is a new one, and not one to adopt
+ * @param purpose what becomes of any other cluster of the inventory
  */
 public record HostLookup(
-        Function<Collection<String>, Map<String, List<String>>> resolver, List<ClusterState> current, boolean creates) {
+        Function<Collection<String>, Map<String, List<String>>> resolver, List<ClusterState> current, Purpose purpose) {
+
+    /** Why an inventory is read. */
+    public enum Purpose {
+        CHECK,
+        CREATE,
+        ADOPT
+    }
 
     /** Resolves no name. */
     public static final HostLookup NONE = new HostLookup(_ -> new TreeMap<>(), List.of());
@@ -34,11 +41,19 @@ public record HostLookup(
 
     /** For a reading that creates no cluster. */
     public HostLookup(Function<Collection<String>, Map<String, List<String>>> resolver, List<ClusterState> current) {
-        this(resolver, current, false);
+        this(resolver, current, Purpose.CHECK);
     }
 
     public HostLookup creating() {
-        return new HostLookup(resolver, current, true);
+        return new HostLookup(resolver, current, Purpose.CREATE);
+    }
+
+    public HostLookup adopting() {
+        return new HostLookup(resolver, current, Purpose.ADOPT);
+    }
+
+    public boolean creates() {
+        return purpose == Purpose.CREATE;
     }
 
     /** The answers for a name that lead other machines to the same host, sorted. */

@@ -52,7 +52,7 @@ public record NamedSetting<T>(
     public static final NamedSetting<Boolean> DISK_FULL_READ_ONLY = declare(
             "pg_disk_full_read_only",
             "",
-            "Whether a primary refuses writes while a disk is almost full. If not set, a new cluster does and an existing one stays as it is.",
+            "Whether a primary refuses writes while a disk is almost full; by default it does.",
             "true or false",
             NamedSetting::flag);
     public static final NamedSetting<Boolean> SLOT_SYNC = declare(
@@ -64,7 +64,7 @@ public record NamedSetting<T>(
     public static final NamedSetting<Duration> FAILOVER_DELAY = declare(
             "pg_failover_delay",
             "0",
-            "How long an unreachable primary is waited for; at most 20s with the default `pg_rto`, which reserves 10s for the promotion.",
+            "How long an unreachable primary is waited for: a tenth of `pg_rto` where quorum mode is the default, else 0. At most 20s with the default `pg_rto`, which reserves 10s for the promotion.",
             "a time in whole seconds that fits into pg_rto, such as 5 or 5s",
             text -> between(Duration.ZERO, Duration.ofHours(1)).apply(text).filter(time -> time.toMillisPart() == 0));
 
@@ -91,13 +91,13 @@ public record NamedSetting<T>(
     public static final NamedSetting<Boolean> POOLER_LIMITS_POOLS = declare(
             "pgbouncer_limit_pools",
             "",
-            "Whether all pools together are kept below `max_connections`. If not set, a new cluster does that and an existing one stays as it is.",
+            "Whether all pools together are kept below `max_connections`; by default they are.",
             "true or false",
             NamedSetting::flag);
     public static final NamedSetting<Duration> REPLICA_MAX_LAG = declare(
             "pg_replica_max_lag",
             "",
-            "How far a standby may be behind a live primary and still get new connections of the `replica` service, or `off`. If not set, a new cluster has 30s and an existing one stays as it is.",
+            "How far a standby may be behind a live primary and still get new connections of the `replica` service, or `off`; by default 30s.",
             "off, or a duration from 5s to 1d",
             text -> flag(text).equals(Optional.of(false))
                     ? Optional.of(Duration.ZERO)
@@ -112,7 +112,7 @@ public record NamedSetting<T>(
     public static final NamedSetting<Boolean> SYNC_STRICT = declare(
             "pg_sync_strict",
             "true",
-            "In quorum mode, whether commits wait while no synchronous standby is left.",
+            "In quorum mode, whether commits wait while no synchronous standby is left; `false` where quorum mode is the default.",
             "true or false",
             NamedSetting::flag);
 
@@ -474,9 +474,16 @@ public record NamedSetting<T>(
             "true or false",
             NamedSetting::flag);
 
+    public static final NamedSetting<List<String>> KEPT_DEFAULTS = declare(
+            "kept_defaults",
+            "",
+            "The keys that the inventory declares with the value of a former default. Each apply sets it.",
+            "a list such as pg_rpo",
+            text -> matching(".+").apply(text).map(NamedSetting::words));
+
     /** False for one that the orchestrator sets, and that an inventory cannot declare. */
     public boolean isInventoryKey() {
-        return !List.of(SECRETS_REVISION, MEMBER_NAMES, HOST_NAMES, SITE_RECORD, POOLER_FOLLOWS_RULES)
+        return !List.of(SECRETS_REVISION, MEMBER_NAMES, HOST_NAMES, SITE_RECORD, POOLER_FOLLOWS_RULES, KEPT_DEFAULTS)
                 .contains(this);
     }
 
@@ -519,7 +526,8 @@ public record NamedSetting<T>(
                         SITE_PORT,
                         SITE_FORWARD,
                         SITE_RECORD,
-                        POOLER_FOLLOWS_RULES)
+                        POOLER_FOLLOWS_RULES,
+                        KEPT_DEFAULTS)
                 .contains(this);
     }
 

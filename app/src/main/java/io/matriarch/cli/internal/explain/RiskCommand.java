@@ -137,7 +137,10 @@ public final class RiskCommand extends ClientCommand {
                                 risk.rtoSeconds().orElseThrow()),
                 "Data loss  %s (pg_rpo %s)"
                         .formatted(loss, Amounts.bytes(risk.rpoBytes().orElseThrow())));
-        return Stream.concat(figures, notes.stream().map("Note       "::concat)).toList();
+        var exceptions = Stream.of("a commit is not protected if its client canceled it or lowered synchronous_commit")
+                .filter(_ -> risk.rpoBytes().orElseThrow() == 0);
+        return Stream.concat(figures, Stream.concat(notes.stream(), exceptions).map("Note       "::concat))
+                .toList();
     }
 
     private static String estimate(double seconds) {

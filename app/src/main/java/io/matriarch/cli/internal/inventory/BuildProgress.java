@@ -46,6 +46,9 @@ final class BuildProgress {
     /** What fails may have come too early: it is tried again within that. */
     private static final Duration SECOND_TRY = Duration.ofSeconds(5);
 
+    /** A standby that streams becomes synchronous only once it has kept up. One that lags, or may not, is no failure of the apply. */
+    private static final Duration UNTIL_SYNCHRONOUS = Duration.ofSeconds(10);
+
     private final ServerClient server;
     private final Shell shell;
     private final Map<String, Shown> shown = new HashMap<>();
@@ -69,6 +72,7 @@ final class BuildProgress {
     List<RowBody> await(ApplyBody plan, Duration timeout) {
         var giveUpAt = shell.deadline(timeout);
         var triesUntil = Long.MAX_VALUE;
+        var synchronousBy = Long.MAX_VALUE;
         while (true) {
             var seen = look(plan, giveUpAt);
             if (isLarge(plan)) {
@@ -77,6 +81,13 @@ final class BuildProgress {
                 seen.rows().forEach(this::tell);
             }
             if (seen.isDone()) {
+                synchronousBy = Math.min(synchronousBy, shell.deadline(UNTIL_SYNCHRONOUS));
+                if (RowBody.awaitSynchronousStandby(seen.rows())
+                        && !shell.isPast(synchronousBy)
+                        && !shell.isPast(giveUpAt)) {
+                    shell.rest(isLarge(plan) ? POLL_MANY : POLL);
+                    continue;
+                }
                 seen.lacksSoftwareFor()
                         .forEach(what ->
                                 shell.say("note: skipped, required software is not installed on the host: " + what));

@@ -56,11 +56,28 @@ final class PlanStory {
     }
 
     private static String line(String cluster, ApplyBody.Durability durability) {
-        var loss = durability.rpoBytes() == 0
-                ? "no acknowledged write (pg_rpo 0)"
-                : "acknowledged writes (pg_rpo %s)".formatted(Amounts.bytes(durability.rpoBytes()));
-        return "  durability of %s: %s; a failover %s %s"
-                .formatted(cluster, durability.mode(), durability.rpoBytes() == 0 ? "loses" : "may lose", loss);
+        return "  durability of %s: %s; %s"
+                .formatted(
+                        cluster,
+                        durability.mode(),
+                        durability.rpoBytes() == 0 ? quorum(durability) : async(durability));
+    }
+
+    private static String quorum(ApplyBody.Durability durability) {
+        return "a failover loses no acknowledged write (pg_rpo 0), unless an operator forces it, or the client canceled the commit or lowered synchronous_commit; while no standby keeps up, "
+                + (durability.strict().orElse(true)
+                        ? "commits wait"
+                        : "the primary commits alone and is not replaced automatically");
+    }
+
+    private static String async(ApplyBody.Durability durability) {
+        return "a failover may lose acknowledged writes (pg_rpo %s)".formatted(Amounts.bytes(durability.rpoBytes()))
+                + durability
+                        .cutOffSeconds()
+                        .map(
+                                ": those of up to %d s if the primary is cut off, and older ones if its standbys lag"
+                                        ::formatted)
+                        .orElse("");
     }
 
     private static void condense(List<Notice> notices, String kind, String words, List<String> into) {

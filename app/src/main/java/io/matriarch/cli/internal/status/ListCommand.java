@@ -71,7 +71,7 @@ public final class ListCommand extends ClientCommand {
                 : Stream.of(server.get(Paths.cluster(cluster), ClusterBody.class));
     }
 
-    /** The promised fields, unknown ones as null, and the versions of a running server. */
+    /** The promised fields, unknown ones as null, and the others where they apply. */
     private static JsonNode json(List<RowBody> rows) {
         ArrayNode array = JSON.createArrayNode();
         for (var row : rows) {
@@ -87,6 +87,9 @@ public final class ListCommand extends ClientCommand {
                     .put("epoch", row.epoch());
             row.version().ifPresent(version -> node.put("version", version));
             row.installedVersion().ifPresent(version -> node.put("installed_version", version));
+            row.synchronous().ifPresent(synchronous -> node.put("synchronous", synchronous));
+            row.acknowledgements().ifPresent(count -> node.put("acknowledgements", count));
+            row.offline().ifPresent(offline -> node.put("offline", offline));
             if (!row.conditions().isEmpty()) {
                 node.set("conditions", JSON.valueToTree(row.conditions()));
             }

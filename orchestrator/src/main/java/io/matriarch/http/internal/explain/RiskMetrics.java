@@ -34,7 +34,9 @@ public final class RiskMetrics {
             "site-role",
             "commits",
             "agent",
-            "durability");
+            "durability",
+            "alone",
+            "defaults");
 
     private final MultiGauge possible;
     private final MultiGauge outages;
@@ -130,6 +132,8 @@ public final class RiskMetrics {
             case "commits-wait", "primary-closed" -> "commits";
             case "primary-without-agent" -> "agent";
             case "asynchronous-commit" -> "durability";
+            case "primary-alone" -> "alone";
+            case "default-waiting" -> "defaults";
             case "slots-not-ready" -> "slots";
             // The exporter's figures have alerts of their own.
             case "wraparound" -> "";

@@ -159,8 +159,10 @@ public final class HandoverResource {
         var _ = call.attribution();
         var dryRun = request.dryRun().orElse(false) || call.isDryRun();
         return gateway.allWithRemoved()
-                .thenCompose(views -> journal.async(() ->
-                        unmanaged(InventoryRequests.read(request, placements.lookup(call.caller(), views)), views)))
+                .thenCompose(views -> journal.async(() -> unmanaged(
+                        InventoryRequests.read(
+                                request, placements.lookup(call.caller(), views).adopting()),
+                        views)))
                 .thenCompose(declared ->
                         placements.ofClusters(call.caller(), List.of(declared), dryRun, (_, conflicts) -> {
                             InventoryRequests.refuseAny(conflicts, Shown.of(request.file()));

@@ -47,6 +47,7 @@ public final class ApplyDestructions {
                         ? List.of(slot(after.id().slotName()))
                         : List.of();
             case PlanStep.RegisterCluster _,
+                    PlanStep.TakeDefault _,
                     PlanStep.Drop _,
                     PlanStep.AddInstance _,
                     PlanStep.ChangeOwnSettings _,

@@ -74,6 +74,13 @@ public final class TagReader {
         return Optional.of(tags).filter(some -> !some.equals(InstanceTags.NONE));
     }
 
+    public void noteSyncTagsInAsyncMode(Identity member) {
+        tag(member, SYNC_PRIORITY).ifPresent(value -> noEffect(value, SYNC_PRIORITY, "pg_rpo is not 0"));
+        tag(member, "nosync")
+                .filter(_ -> isSet(member, "nosync"))
+                .ifPresent(value -> noEffect(value, "nosync", "pg_rpo is not 0"));
+    }
+
     private Optional<Duration> delay(Identity member, Value value) {
         var wanted = interval(value);
         var counts = member.role().filter(DeclaredRole.DELAYED::equals).isPresent();
@@ -141,10 +148,6 @@ public final class TagReader {
             others.put(SYNC_PRIORITY, Integer.toString(nosync ? priority : Math.max(1, priority)));
             typed.add(SYNC_PRIORITY);
         });
-        if (cluster.rpoBytes() != 0) {
-            tag(member, SYNC_PRIORITY).ifPresent(value -> noEffect(value, SYNC_PRIORITY, "pg_rpo is not 0"));
-            tag(member, "nosync").filter(_ -> nosync).ifPresent(value -> noEffect(value, "nosync", "pg_rpo is not 0"));
-        }
         var priority = tag(member, "failover_priority")
                 .flatMap(value -> reader.integer(value, 0, 1_000, PRIORITY_RULE))
                 .map(Math::toIntExact);

@@ -58,8 +58,8 @@ public final class InventoryKeys {
             key(
                             "pg_rpo",
                             SAME_ON_ALL_HOSTS,
-                            "1MB",
-                            "Maximum amount of WAL that a failover may lose; 0 selects quorum mode (synchronous replication).")
+                            "0, or 1MB",
+                            "Maximum amount of WAL that a failover may lose; 0 selects quorum mode (synchronous replication), which is the default with a promotable standby that can be synchronous.")
                     .shownAs(settings -> settings.rpoBytes() + " bytes"),
             ValueParsers::rpo,
             DEFAULTS.rpoBytes());

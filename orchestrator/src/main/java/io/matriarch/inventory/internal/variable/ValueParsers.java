@@ -52,7 +52,7 @@ public final class ValueParsers {
                         value,
                         0,
                         Long.MAX_VALUE,
-                        "pg_rpo must be a size in bytes, 0 (no data loss) or more, such as 1048576 or 1MB"));
+                        "pg_rpo must be a size in bytes, 0 (quorum mode) or more, such as 1048576 or 1MB"));
     }
 
     static Optional<String> namespace(TypedReader reader, Value value) {

@@ -143,7 +143,8 @@ class TagReaderTest {
             """)
     void aTagWithoutEffectGetsANotice(String tags, String notice) {
         Inventories.assertNotices(
-                        accepted(tagged("patroni_tags: { %s }".formatted(tags))), InventoryNotice.Kind.ADJUSTED)
+                        accepted(tagged("pg_rpo: 1MB, patroni_tags: { %s }".formatted(tags))),
+                        InventoryNotice.Kind.ADJUSTED)
                 .anyMatch(sentence -> sentence.contains(notice));
     }
 }

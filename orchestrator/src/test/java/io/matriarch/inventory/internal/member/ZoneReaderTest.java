@@ -62,7 +62,7 @@ class ZoneReaderTest {
     void refusesWhatTheHostsCannotSatisfy() {
         var required = "pg_rpo: 0, pg_cross_zone_sync: require";
 
-        assertThat(errors("pg_cross_zone_sync: prefer", "zone: a", "zone: b"))
+        assertThat(errors("pg_rpo: 1MB, pg_cross_zone_sync: prefer", "zone: a", "zone: b"))
                 .containsExactly(
                         "i.yml:7: all.children.pg-test.vars.pg_cross_zone_sync: 'prefer': pg_cross_zone_sync requires quorum mode (pg_rpo: 0)");
         assertThat(errors(required, "zone: a", "zone: b", ""))

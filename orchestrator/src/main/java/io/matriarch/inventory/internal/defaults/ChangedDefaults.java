@@ -1,0 +1,146 @@
+package io.matriarch.inventory.internal.defaults;
+
+import io.matriarch.inventory.DeclaredCluster;
+import io.matriarch.inventory.internal.variable.Declarations;
+import io.matriarch.inventory.internal.variable.InventoryKey;
+import io.matriarch.inventory.internal.variable.InventoryKeys;
+import io.matriarch.inventory.yaml.YamlNode;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.service.internal.PoolLimits;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * How a default changes (docs/adr/0068-how-a-default-changes.md). Reading an inventory writes each default into the settings, so recorded
+ * settings never change their meaning, and a cluster gets a new default with its next {@code apply}.
+ */
+public final class ChangedDefaults {
+
+    public static final ChangedDefault DURABILITY = new DefaultDurability();
+
+    public static final List<ChangedDefault> ALL = List.of(
+            DURABILITY,
+            new DefaultSetting(
+                    NamedSetting.DISK_FULL_READ_ONLY,
+                    "true",
+                    "false",
+                    _ -> Optional.of("the primary refuses writes before a full disk stops it"),
+                    _ -> Optional.empty()),
+            new DefaultSetting(
+                    NamedSetting.POOLER_LIMITS_POOLS,
+                    "true",
+                    "false",
+                    settings -> PoolLimits.of(settings)
+                            .filter(PoolLimits::limitsAnyPool)
+                            .map(_ -> "PgBouncer's pools together are kept below max_connections"),
+                    settings -> PoolLimits.of(settings)
+                            .filter(limits -> limits.limitsAnyPool() && limits.hasSessionPools())
+                            .map(_ -> "fewer clients of its session pools may get a connection")),
+            new DefaultSetting(
+                    NamedSetting.REPLICA_MAX_LAG,
+                    "30s",
+                    "off",
+                    settings -> Optional.of(
+                                    "a standby that is 30 s behind gets no new connections of the replica service")
+                            .filter(_ -> !settings.around().services().isEmpty()),
+                    _ -> Optional.empty()));
+
+    private ChangedDefaults() {}
+
+    /** The cluster with each default that its inventory leaves open. */
+    public static DeclaredCluster applied(DeclaredCluster cluster) {
+        var settings = cluster.spec().settings();
+        for (var change : ALL) {
+            if (!isDeclared(change, cluster)) {
+                settings = change.appliedTo(settings, cluster.spec().instances());
+            }
+        }
+        return asFound(Declarations.with(cluster, settings));
+    }
+
+    /** The cluster without them, for an adoption. A declared former value looks like an old default, so its key is recorded. */
+    public static DeclaredCluster asFound(DeclaredCluster cluster) {
+        var settings = cluster.spec().settings();
+        var kept = ALL.stream()
+                .filter(change -> hasKey(cluster, change.key())
+                        && lacks(change, settings, cluster.spec().instances()))
+                .map(ChangedDefault::key)
+                .collect(Collectors.joining(","));
+        var named = new TreeMap<>(settings.named().orElseGet(TreeMap::new));
+        named.compute(NamedSetting.KEPT_DEFAULTS.key(), (_, _) -> kept.isEmpty() ? null : kept);
+        return Declarations.with(cluster, settings.withNamed(named));
+    }
+
+    /** Whether the inventory decides the matter. */
+    public static boolean isDeclared(ChangedDefault change, DeclaredCluster cluster) {
+        return hasKey(cluster, change.key())
+                || change.isOverruledBy(cluster.spec().settings());
+    }
+
+    /** For {@code risk}: a sentence for each default that the cluster may get with its next {@code apply}. */
+    public static List<String> waiting(ClusterState state) {
+        var settings = state.settings();
+        var members =
+                state.instances().values().stream().map(InstanceState::spec).toList();
+        var kept = settings.value(NamedSetting.KEPT_DEFAULTS).orElse(List.of());
+        return ALL.stream()
+                .filter(change -> !kept.contains(change.key()) && lacks(change, settings, members))
+                .flatMap(change -> change.effect(change.appliedTo(settings, members)).stream()
+                        .map(effect -> "the default of %s waits for the next `matriarch apply`: %s; %s"
+                                .formatted(change.key(), effect, wayBack(change))))
+                .toList();
+    }
+
+    /** For the plan: a sentence for each default that an existing cluster gets now. */
+    public static List<String> planned(DeclaredCluster cluster, ClusterState state) {
+        return due(cluster, state)
+                .flatMap(change -> change.effect(cluster.spec().settings()).stream()
+                        .map(effect ->
+                                "take the default of %s: %s; %s".formatted(change.key(), effect, wayBack(change))))
+                .toList();
+    }
+
+    /** Why an existing cluster does not get a default unasked. */
+    public static List<String> refusals(DeclaredCluster cluster, ClusterState state) {
+        return due(cluster, state)
+                .flatMap(change -> change.harm(cluster.spec().settings()).stream()
+                        .map(harm -> "the default of %1$s has changed, and with it %2$s; declare %1$s either way; %3$s"
+                                .formatted(change.key(), harm, wayBack(change))))
+                .toList();
+    }
+
+    private static Stream<ChangedDefault> due(DeclaredCluster cluster, ClusterState state) {
+        return ALL.stream()
+                .filter(change -> Declarations.isThere(state)
+                        && !isDeclared(change, cluster)
+                        && !change.appliedTo(state.settings(), cluster.spec().instances())
+                                .equals(state.settings()));
+    }
+
+    private static boolean lacks(ChangedDefault change, ClusterSettings settings, List<InstanceSpec> members) {
+        return !change.isOverruledBy(settings)
+                && !change.appliedTo(settings, members).equals(settings);
+    }
+
+    private static boolean hasKey(DeclaredCluster cluster, String key) {
+        var isOfAnyHost =
+                InventoryKeys.names(InventoryKey.Scope.SAME_ON_ALL_HOSTS).contains(key);
+        return cluster.spec().instances().stream()
+                .filter(member -> isOfAnyHost || member.role() == DeclaredRole.PRIMARY)
+                .flatMap(member -> Stream.ofNullable(cluster.variables().get(member.id())))
+                .flatMap(variables -> Stream.ofNullable(variables.get(key)))
+                .anyMatch(node -> !(node instanceof YamlNode.Scalar scalar && scalar.kind() == YamlNode.Kind.NULL));
+    }
+
+    private static String wayBack(ChangedDefault change) {
+        return "`%s: %s` keeps the present behaviour".formatted(change.key(), change.formerValue());
+    }
+}

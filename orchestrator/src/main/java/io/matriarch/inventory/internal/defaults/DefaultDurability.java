@@ -1,0 +1,82 @@
+package io.matriarch.inventory.internal.defaults;
+
+import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.CrossZoneSync;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.TuningSpec;
+import io.matriarch.protocol.spec.ZonePolicy;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Without {@code pg_rpo}, a cluster is synchronous while a standby can confirm commits, and goes on alone when none can. */
+final class DefaultDurability implements ChangedDefault {
+
+    private static final int DELAYS_IN_RTO = 10;
+    private static final List<String> WITHOUT_STANDBY = List.of("off", "false", "no", "0", "local");
+
+    @Override
+    public String key() {
+        return "pg_rpo";
+    }
+
+    @Override
+    public String formerValue() {
+        return Long.toString(ClusterSettings.DEFAULT_RPO_BYTES);
+    }
+
+    @Override
+    public ClusterSettings appliedTo(ClusterSettings settings, List<InstanceSpec> members) {
+        if (settings.rpoBytes() != ClusterSettings.DEFAULT_RPO_BYTES || !hasSynchronousCandidate(members)) {
+            return settings;
+        }
+        var named = new TreeMap<>(settings.named().orElseGet(TreeMap::new));
+        named.putIfAbsent(
+                NamedSetting.SYNC_STRICT.key(),
+                Boolean.toString(ZonePolicy.of(settings).sync() == CrossZoneSync.REQUIRE));
+        named.putIfAbsent(NamedSetting.FAILOVER_DELAY.key(), settings.rto().toSeconds() / DELAYS_IN_RTO + "s");
+        return settings.withBounds(settings.rto(), 0).withNamed(named);
+    }
+
+    /** A standby that is never promoted would slow commits and give no failover. */
+    private static boolean hasSynchronousCandidate(List<InstanceSpec> members) {
+        return members.stream()
+                .filter(member -> member.role() == DeclaredRole.PRIMARY)
+                .findFirst()
+                .or(() -> members.stream().filter(InstanceSpec::mayLead).findFirst())
+                .map(InstanceSpec::id)
+                .filter(primary -> members.stream()
+                        .anyMatch(standby -> !standby.id().equals(primary)
+                                && standby.mayLead()
+                                && standby.mayAcknowledge()
+                                && standby.patroni()
+                                        .replicatefrom()
+                                        .orElse(primary)
+                                        .equals(primary)))
+                .isPresent();
+    }
+
+    /** Quorum mode would raise a declared {@code synchronous_commit} to {@code on}. */
+    @Override
+    public boolean isOverruledBy(ClusterSettings settings) {
+        return settings.inside()
+                        .tuning()
+                        .filter(tuning -> tuning.kind() == TuningSpec.Kind.CRIT)
+                        .isPresent()
+                || settings.declared(NamedSetting.DEFAULTS).equals(Optional.of("pigsty"))
+                || settings.parameters().entrySet().stream()
+                        .anyMatch(parameter -> parameter.getKey().equalsIgnoreCase("synchronous_commit")
+                                && WITHOUT_STANDBY.contains(parameter.getValue().toLowerCase(Locale.ROOT)));
+    }
+
+    @Override
+    public Optional<String> effect(ClusterSettings settings) {
+        return Optional.of("quorum mode replaces async mode, without a restart: each commit waits for a standby"
+                + (SyncPolicy.of(settings).strict() ? "" : " while one keeps up")
+                + ", and a failover that could lose commits is left to an operator");
+    }
+}

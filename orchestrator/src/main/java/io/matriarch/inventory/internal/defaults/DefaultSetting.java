@@ -1,0 +1,41 @@
+package io.matriarch.inventory.internal.defaults;
+
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.NamedSetting;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** A changed default that is one value of a {@link NamedSetting}. */
+record DefaultSetting(
+        NamedSetting<?> setting,
+        String value,
+        String formerValue,
+        Function<ClusterSettings, Optional<String>> effects,
+        Function<ClusterSettings, Optional<String>> harms)
+        implements ChangedDefault {
+
+    @Override
+    public String key() {
+        return setting.key();
+    }
+
+    @Override
+    public ClusterSettings appliedTo(ClusterSettings settings, List<InstanceSpec> members) {
+        var named = new TreeMap<>(settings.named().orElseGet(TreeMap::new));
+        named.putIfAbsent(key(), value);
+        return settings.withNamed(named);
+    }
+
+    @Override
+    public Optional<String> effect(ClusterSettings settings) {
+        return effects.apply(settings);
+    }
+
+    @Override
+    public Optional<String> harm(ClusterSettings settings) {
+        return harms.apply(settings);
+    }
+}

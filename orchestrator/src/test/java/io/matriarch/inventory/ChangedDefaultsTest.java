@@ -1,0 +1,201 @@
+package io.matriarch.inventory;
+
+import static io.matriarch.inventory.Inventories.accepted;
+import static io.matriarch.inventory.Inventories.cluster;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.failover.internal.FailoverDelay;
+import io.matriarch.inventory.internal.HostLookup;
+import io.matriarch.inventory.internal.defaults.ChangedDefaults;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.NamedSetting;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ChangedDefaultsTest {
+
+    private static final String REPLICA = "pg_role: replica";
+    private static final String POOLS =
+            "pg_users: [ { name: app, password: a, pgbouncer: true } ], pg_databases: [ { name: shop } ], pg_max_conn: 100";
+    private static final String ASYNC = "1048576 strict 0";
+    private static final String DEFAULT = "0 not-strict 3";
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                                           | 0 not-strict 3
+            pg_rto: 120                                  | 0 not-strict 12
+            pg_rto: 9                                    | 0 not-strict 0
+            pg_sync_strict: true                         | 0 strict 3
+            pg_failover_delay: 0                         | 0 not-strict 0
+            pg_defaults: none                            | 0 not-strict 3
+            pg_rpo: 0                                    | 0 strict 0
+            pg_conf: crit.yml                            | 0 strict 0
+            pg_rpo: 1MB                                  | 1048576 strict 0
+            pg_rpo: 64KB                                 | 65536 strict 0
+            pg_defaults: pigsty                          | 1048576 strict 0
+            pg_defaults: pigsty, pg_conf: crit.yml       | 0 strict 0
+            pg_parameters: { synchronous_commit: local } | 1048576 strict 0
+            pg_parameters: { synchronous_commit: off }   | 1048576 strict 0
+            """)
+    void whatIsDeclaredKeepsItsMeaning(String variables, String durability) {
+        assertThat(durability(text(variables, REPLICA))).isEqualTo(durability);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pg_role: offline",
+                "pg_role: delayed",
+                REPLICA + ", patroni_tags: { nofailover: true }",
+                REPLICA + ", patroni_tags: { nosync: true }",
+                REPLICA + ", patroni_tags: { sync_priority: 0 }"
+            })
+    void onlyAPromotableStandbyThatCanBeSynchronousBringsQuorumMode(String standby) {
+        assertThat(durability(text("", standby))).isEqualTo(ASYNC);
+        assertThat(durability(text("", standby, REPLICA))).isEqualTo(DEFAULT);
+    }
+
+    @Test
+    void aCascadingStandbyDoesNot() {
+        assertThat(durability(text("", "pg_role: offline", REPLICA + ", patroni_tags: { replicatefrom: orders-2 }")))
+                .isEqualTo(ASYNC);
+    }
+
+    @Test
+    void pgRpoOnOneHostIsADeclaration() {
+        assertThat(durability(text("", REPLICA + ", pg_rpo: 1MB"))).isEqualTo(ASYNC);
+    }
+
+    @Test
+    void theKeysOfQuorumModeNeedNoPgRpo() {
+        var text = text("zone: a, pg_cross_zone_sync: require, pg_sync_node_count: 1", REPLICA + ", zone: b");
+
+        assertThat(accepted(text).notices()).isEmpty();
+        assertThat(spec(text).settings().value(NamedSetting.SYNC_STRICT)).contains(true);
+        assertThat(accepted(text("", REPLICA, REPLICA + ", patroni_tags: { nosync: true }"))
+                        .notices())
+                .isEmpty();
+    }
+
+    @Test
+    void theModeFollowsTheDeclaredMembers() {
+        var single = ApplyPlanTest.running(spec(text("")));
+        var pair = ApplyPlanTest.running(spec(text("", REPLICA)));
+
+        assertThat(single.isQuorum()).isFalse();
+        assertThat(plan(single, text("", REPLICA))).anyMatch(step -> step.contains("take the default of pg_rpo"));
+        assertThat(plan(pair, text("", "pg_role: offline")))
+                .anyMatch(step -> step.contains("pg_rpo (0 bytes to 1048576 bytes)"));
+    }
+
+    @Test
+    void aClusterOfAnEarlierReleaseIsToldOfEachDefaultAndGetsItWithTheNextApply() {
+        var text = text(POOLS, REPLICA);
+        var before = ofAnEarlierRelease(text);
+        var waysBack = List.of(
+                "`pg_rpo: 1048576`",
+                "`pg_disk_full_read_only: false`",
+                "`pgbouncer_limit_pools: false`",
+                "`pg_replica_max_lag: off`");
+
+        assertThat(String.join("\n", ChangedDefaults.waiting(before))).contains(waysBack);
+        assertThat(String.join("\n", plan(before, text))).contains(waysBack).doesNotContain("rolling restart");
+
+        var after = ApplyPlanTest.running(spec(text));
+        assertThat(ChangedDefaults.waiting(after)).isEmpty();
+        assertThat(plan(after, text)).containsExactly("orders: no changes");
+    }
+
+    @Test
+    void theFormerValuesKeepAClusterAsItIsAndEndTheWait() {
+        var text = text(
+                "pg_rpo: 1048576, pg_disk_full_read_only: false, pgbouncer_limit_pools: false, pg_replica_max_lag: off",
+                REPLICA);
+
+        assertThat(plan(ofAnEarlierRelease(text("", REPLICA)), text))
+                .noneMatch(step -> step.contains("take the default") || step.contains("pg_rpo"));
+        assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(spec(text)))).isEmpty();
+    }
+
+    @Test
+    void aDefaultThatCouldStarveSessionsHasToBeDeclared() {
+        var sessions = POOLS + ", pgbouncer_poolmode: session";
+        var before = ofAnEarlierRelease(text(sessions, REPLICA));
+
+        assertThat(outcome(before, text(sessions, REPLICA)))
+                .isInstanceOfSatisfying(
+                        ApplyPlan.Outcome.Contradicted.class,
+                        refused -> assertThat(refused.errors())
+                                .singleElement()
+                                .asString()
+                                .contains("declare pgbouncer_limit_pools"));
+        assertThat(outcome(before, text(sessions + ", pgbouncer_limit_pools: true", REPLICA)))
+                .isInstanceOf(ApplyPlan.Outcome.Planned.class);
+        assertThat(outcome(ClusterState.unknown(before.name()), text(sessions, REPLICA)))
+                .isInstanceOf(ApplyPlan.Outcome.Planned.class);
+    }
+
+    @Test
+    void anAdoptionTakesNoDefault() {
+        var adopted = adopted(text(POOLS, REPLICA));
+
+        assertThat(durability(adopted.settings())).isEqualTo(ASYNC);
+        assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(adopted))).hasSize(ChangedDefaults.ALL.size());
+        assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(adopted(text("pg_rpo: 1MB", REPLICA)))))
+                .noneMatch(sentence -> sentence.contains("pg_rpo"));
+    }
+
+    private static String text(String variables, String... standbys) {
+        var hosts = new StringBuilder("10.1.0.1: { pg_seq: 1, pg_role: primary }");
+        for (var i = 0; i < standbys.length; i++) {
+            hosts.append(", 10.1.0.%1$d: { pg_seq: %1$d, %2$s }".formatted(i + 2, standbys[i]));
+        }
+        return "all: { children: { orders: { hosts: { %s }, vars: { pg_cluster: orders, %s } } } }"
+                .formatted(hosts, variables);
+    }
+
+    private static ClusterSpec spec(String text) {
+        return cluster(accepted(text), "orders").spec();
+    }
+
+    private static ClusterSpec adopted(String text) {
+        var reading = InventoryParser.parse(
+                Inventories.FILE, text, Map.of(), SecretSource.of(new TreeMap<>()), HostLookup.NONE.adopting());
+        return cluster(((InventoryReading.Accepted) reading).inventory(), "orders")
+                .spec();
+    }
+
+    private static ClusterState ofAnEarlierRelease(String text) {
+        return ApplyPlanTest.running(adopted(text));
+    }
+
+    private static String durability(String text) {
+        return durability(spec(text).settings());
+    }
+
+    private static String durability(ClusterSettings settings) {
+        return "%d %s %d"
+                .formatted(
+                        settings.rpoBytes(),
+                        SyncPolicy.of(settings).strict() ? "strict" : "not-strict",
+                        FailoverDelay.of(settings).toSeconds());
+    }
+
+    private static ApplyPlan.Outcome outcome(ClusterState state, String text) {
+        return ApplyPlan.of(accepted(text), Map.of(state.name(), state), Map.of(), Instant.EPOCH);
+    }
+
+    private static List<String> plan(ClusterState state, String text) {
+        return ((ApplyPlan.Outcome.Planned) outcome(state, text))
+                .plan().steps().stream().map(PlanStep::sentence).toList();
+    }
+}
