@@ -77,7 +77,7 @@ missing_packages() {
         jdk) { find_jdk >/dev/null || printf 'openjdk-%s-jdk-headless\tbuilds and runs Matriarch\n' "$NEEDED_JDK"; } && return ;;
         maven) { have mvn || printf 'maven\tbuilds Matriarch\n'; } && return ;;
         linters) missing_for_linters && return ;;
-        api) missing_for_api && return ;;
+        runner) missing_for_runner && return ;;
         packaging) missing_for_packaging && return ;;
         node) missing_for_node && return ;;
         wan) missing_for_wan && return ;;
@@ -112,7 +112,7 @@ missing_packages() {
     have arping || printf 'iputils-arping\tannounces the virtual IP\n'
     have curl || printf 'curl\ttests HTTPS\n'
     have sudo || printf 'sudo\tlets an agent move the virtual IP\n'
-    missing_for_api
+    missing_for_runner
     missing_for_watchdog
     have dnsmasq || printf 'dnsmasq-base\ttests the DNS hosts files\n'
     [ -x /usr/bin/patronictl ] || printf 'patroni\ttests that patronictl can read our etcd keys\n'
@@ -130,9 +130,9 @@ missing_for_wan() {
     have wirefilter || printf 'vde-wirefilter\tdelays the link between two sites\n'
     have vde_plug || printf 'vdeplug\tconnects wirefilter to the test hosts\n'
 }
-missing_for_api() {
+missing_for_runner() {
     have mvn || printf 'maven\tbuilds Matriarch\n'
-    have git || printf 'git\treads the sources of the releases\n'
+    have git || printf 'git\treads the history for releases and upgrade tests\n'
     [ -x /usr/bin/python3 ] || printf 'python3\truns the steps of ./dev test\n'
 }
 missing_for_watchdog() {
@@ -179,7 +179,7 @@ missing_for_lab() {
 }
 for_python() { /usr/bin/python3 -c "import $1" 2>/dev/null; }
 
-# Installs the packages missing for $1: `servers`, `live`, `lab`, `soak`, `linters`, `api`, `packaging`, `node`, `browser`, `venv` or `all`.
+# Installs the packages missing for $1: `servers`, `live`, `lab`, `soak`, `linters`, `runner`, `packaging`, `node`, `browser`, `venv` or `all`.
 require_packages() {
     local missing package why packages=()
     missing=$(missing_packages "$1")

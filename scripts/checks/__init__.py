@@ -1,1 +1,1 @@
-"""The runner of ./dev test and the API comparison. Start with runner.py or api.py; both run in the checkout's root."""
+"""What ./dev test, unit and release run, in the checkout's root. Start with runner.py, unit.py or release.py."""

@@ -20,7 +20,6 @@ STEPS: dict[str, Callable[[Steps], list[Result]]] = {
     "console": lambda _: [command("console", *IDLE, "scripts/console", "check")],
     "gates": Steps.gates,
     "format": Steps.format,
-    "api": Steps.api,
     "unit": Steps.unit,
     "regressions": Steps.regressions,
     "smoke": Steps.smoke,
@@ -36,7 +35,7 @@ NEED_NO_BUILD = {"scripts", "console", "gates", "format"}
 # the second list: by their end the tests have downloaded their plugins.
 STAGES = (
     (["build"],),
-    (["unit", "smoke", "integration", "pg18"], ["regressions", "sim", "scripts", "console", "gates", "format", "api"]),
+    (["unit", "smoke", "integration", "pg18"], ["regressions", "sim", "scripts", "console", "gates", "format"]),
 )
 SHOWN_LINES = 120
 

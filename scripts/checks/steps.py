@@ -2,7 +2,6 @@
 
 import shutil
 import subprocess
-import sys
 import time
 from collections.abc import Sequence
 from pathlib import Path
@@ -69,10 +68,6 @@ class Steps:
         if not all(each.acceptable for each in modules):
             result.verdict = FAILED
         return [result, *modules]
-
-    def api(self) -> list[Result]:
-        both = '"$0" -B -m unittest tests.api_cases && "$0" -B -m checks.api'
-        return self.with_product("api", *IDLE, "sh", "-c", both, sys.executable)
 
     def unit(self) -> list[Result]:
         return self.tests("unit", "surefire", "-DforkCount=2", *([] if self.has_fixed_seeds else ["-Dleases.seeds=10"]))

@@ -39,5 +39,5 @@ class ResultsTest(unittest.TestCase):
         self.assertEqual(counted(PASSED, "<testc").verdict, FAILED)
 
     def test_only_a_step_that_was_left_out_on_request_may_be_missing(self) -> None:
-        self.assertIn("passed in 1:01", summary([Result("api", LEFT_OUT)], 61, Path()))
-        self.assertIn("FAILED in 1:01", summary([Result("api", NOT_RUN)], 61, Path()))
+        self.assertIn("passed in 1:01", summary([Result("pg18", LEFT_OUT)], 61, Path()))
+        self.assertIn("FAILED in 1:01", summary([Result("pg18", NOT_RUN)], 61, Path()))

@@ -8,7 +8,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Limits the classes of a package that are free to move. A public class outside {@code internal} is API, and does not count. */
+/** Limits the classes of a package. A public class outside {@code internal} does not count. */
 final class PackageLimit extends ArchCondition<JavaClass> {
 
     private final int limit;
@@ -16,16 +16,16 @@ final class PackageLimit extends ArchCondition<JavaClass> {
     private final Map<String, Integer> counts = new TreeMap<>();
 
     PackageLimit(int limit, Map<String, Integer> exceptions) {
-        super("be one of at most %d movable classes of their package", limit);
+        super("be one of at most %d counted classes of their package", limit);
         this.limit = limit;
         this.exceptions = exceptions;
     }
 
     @Override
     public void check(JavaClass type, ConditionEvents events) {
-        var isApi = type.getModifiers().contains(JavaModifier.PUBLIC)
+        var isExempt = type.getModifiers().contains(JavaModifier.PUBLIC)
                 && !type.getName().contains(".internal.");
-        if (type.isTopLevelClass() && !isApi && !type.getSimpleName().equals("package-info")) {
+        if (type.isTopLevelClass() && !isExempt && !type.getSimpleName().equals("package-info")) {
             counts.merge(type.getPackageName(), 1, Integer::sum);
         }
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class PackageLimitTest {
 
     @Test
-    void countsWhatIsNotApi() {
+    void countsNoPublicClassOutsideInternal() {
         assertThat(violations(2, Map.of())).isEmpty();
         assertThat(violations(1, Map.of())).containsExactly("io.matriarch.architecture has 2");
         assertThat(violations(1, Map.of("io.matriarch.architecture", 2))).isEmpty();

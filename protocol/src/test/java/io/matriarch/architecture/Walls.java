@@ -88,7 +88,7 @@ public final class Walls {
             .beFreeOfCycles()
             .because("a room that can be read alone can be changed alone");
 
-    /** A package with released classes is no feature: those stay where they are, and both use features and are used by them. */
+    /** A parent package is no feature: its classes both use features and are used by them. */
     static final ArchRule FEATURES_FORM_NO_CYCLE = slices().matching("io.matriarch.(**).internal.(*)..")
             .should()
             .beFreeOfCycles()

@@ -1,4 +1,4 @@
-/** What several of the agent's packages share. It is no API, and may know none of them. */
+/** What several of the agent's packages share. It may know none of them. */
 @NullMarked
 package io.matriarch.agent.internal;
 

@@ -1,4 +1,4 @@
-/** What other modules need of the failover policy, and is not released. Pure. Open {@link io.matriarch.failover.internal.FailoverDelay} first. */
+/** What other modules need of the failover policy. Pure. Open {@link io.matriarch.failover.internal.FailoverDelay} first. */
 @NullMarked
 package io.matriarch.failover.internal;
 

@@ -1,4 +1,4 @@
-/** Reads private keys in PEM for agent and orchestrator alike, so that both accept the same files. No I/O, and no API. Open {@code PrivateKeys} first. */
+/** Reads private keys in PEM for agent and orchestrator alike, so that both accept the same files. No I/O. Open {@code PrivateKeys} first. */
 @NullMarked
 package io.matriarch.pem.internal;
 

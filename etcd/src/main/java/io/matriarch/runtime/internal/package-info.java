@@ -1,4 +1,4 @@
-/** The adapters of the name service and the class path. No API. Open {@link HostAliases}. */
+/** The adapters of the name service and the class path. Open {@link HostAliases}. */
 @NullMarked
 package io.matriarch.runtime.internal;
 

@@ -1,4 +1,4 @@
-/** What a caller gives the parser to resolve host names. No API. Open {@link HostLookup}. */
+/** What a caller gives the parser to resolve host names. Open {@link HostLookup}. */
 @NullMarked
 package io.matriarch.inventory.internal;
 

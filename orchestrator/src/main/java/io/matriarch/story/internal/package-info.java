@@ -1,4 +1,4 @@
-/** What an event means in view of those before it. Not part of the API. */
+/** What an event means in view of those before it. */
 @NullMarked
 package io.matriarch.story.internal;
 

@@ -1,4 +1,4 @@
-/** When the primary may change roles, databases and privileges. Pure; no API. Open {@link CatalogDecisions}. */
+/** When the primary may change roles, databases and privileges. Pure. Open {@link CatalogDecisions}. */
 @NullMarked
 package io.matriarch.cluster.internal.catalog;
 

@@ -1,5 +1,5 @@
 /**
- * An adoption or a release as an operation, and its recovery from a lost host. The released class {@code HandoverProgress} has the
+ * An adoption or a release as an operation, and its recovery from a lost host. {@code HandoverProgress} has the
  * steps. Open {@link HandoverOperation} first.
  */
 @NullMarked

@@ -1,4 +1,4 @@
-/** What a plan or a dry run says that its command would destroy. No API. Open {@link DestructionBody}. */
+/** What a plan or a dry run says that its command would destroy. Open {@link DestructionBody}. */
 @NullMarked
 package io.matriarch.explain.internal.discard;
 

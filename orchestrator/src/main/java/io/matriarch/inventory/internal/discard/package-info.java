@@ -1,4 +1,4 @@
-/** What an {@code apply} would destroy, as far as the journal tells. No API. Open {@link ApplyDestructions}. */
+/** What an {@code apply} would destroy, as far as the journal tells. Open {@link ApplyDestructions}. */
 @NullMarked
 package io.matriarch.inventory.internal.discard;
 

@@ -1,4 +1,4 @@
-/** Changes to roles, databases and privileges, which only an order in the journal permits. No API. Open {@link CatalogOrder}. */
+/** Changes to roles, databases and privileges, which only an order in the journal permits. Open {@link CatalogOrder}. */
 @NullMarked
 package io.matriarch.protocol.internal.catalog;
 

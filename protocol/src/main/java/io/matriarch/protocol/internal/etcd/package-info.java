@@ -1,4 +1,4 @@
-/** The state of a move to another etcd. The JSON is a stored format; the classes are no API. */
+/** The state of a move to another etcd. The JSON is a stored format. */
 @NullMarked
 package io.matriarch.protocol.internal.etcd;
 

@@ -1,4 +1,4 @@
-/** What members keep of a Patroni installation: their names, and their access to its etcd. No API. Open {@link MemberNames}. */
+/** What members keep of a Patroni installation: their names, and their access to its etcd. Open {@link MemberNames}. */
 @NullMarked
 package io.matriarch.protocol.internal.member;
 

@@ -1,4 +1,4 @@
-/** The settings of synchronous replication. No API. Open {@link SyncPolicy}. */
+/** The settings of synchronous replication. Open {@link SyncPolicy}. */
 @NullMarked
 package io.matriarch.protocol.internal.sync;
 

@@ -1,4 +1,4 @@
-/** Parts of plans that are no public API. Knows nothing of the simulated world. */
+/** Parts of plans. Knows nothing of the simulated world. */
 @NullMarked
 package io.matriarch.simulator.fault.internal;
 
