@@ -96,7 +96,7 @@ final class LostJournalSystemIT {
 
     @ParameterizedTest(name = "pg_rpo {0}, primary lost too: {1}")
     @CsvSource({"0, true", "1048576, false"})
-    void adoptsAClusterOfTheLastRelease(long rpoBytes, boolean primaryIsLost) throws Exception {
+    void adoptsAClusterOfTheFirstRelease(long rpoBytes, boolean primaryIsLost) throws Exception {
         var defaults = ClusterSettings.defaults();
         try (var lab = Lab.build(releasedJar(), NET, defaults.withBounds(defaults.rto(), rpoBytes), 3, time, _ -> {})) {
             createTable(lab);
@@ -338,9 +338,9 @@ final class LostJournalSystemIT {
     }
 
     private static Path releasedJar() throws IOException, InterruptedException {
-        return Path.of(
-                outputOf(new ProcessBuilder("../scripts/released-build").redirectError(ProcessBuilder.Redirect.INHERIT))
-                        .strip());
+        var building = new ProcessBuilder("../scripts/released-build", "a4210895");
+        return Path.of(outputOf(building.redirectError(ProcessBuilder.Redirect.INHERIT))
+                .strip());
     }
 
     private static String outputOf(ProcessBuilder builder) throws IOException, InterruptedException {

@@ -54,8 +54,8 @@ final class TlsSystemIT {
     }
 
     @Test
-    void anAsyncClusterOfTheLastReleaseStaysAsItIsThenChangesOverAndBack() throws Exception {
-        var released = TlsLab.run(List.of("../scripts/released-build"));
+    void anAsyncClusterOfTheFirstReleaseStaysAsItIsThenChangesOverAndBack() throws Exception {
+        var released = TlsLab.run(List.of("../scripts/released-build", "a4210895"));
         assertThat(released.status()).as(released.output()).isZero();
         var jar = Path.of(released.output().lines().toList().getLast());
         try (var lab = Lab.build(jar, new Net("mxtl", "10.97.41"), settings(1 << 20), 3, time, _ -> {})) {

@@ -36,10 +36,13 @@ final class UpgradeSystemIT {
     /** Longer than a lease lasts, so the new agents have had to renew it. */
     private static final Duration AFTERWARDS = Duration.ofSeconds(15);
 
+    /** The releases whose watchdog process can only kill. */
+    private static final Set<String> WITHOUT_FREEZE = Set.of("a4210895", "1f848dfb", "973606ed", "a4d2961a");
+
     private final Time time = Time.real();
 
     @ParameterizedTest(name = "from {0}, pg_rpo {1}")
-    @CsvSource({"a4d2961a, 0", "a4d2961a, 1048576"})
+    @CsvSource({"3ca1d16b, 0", "3ca1d16b, 1048576"})
     void fromTheLastRelease(String release, long rpoBytes) throws Exception {
         replacesAgentsOneAtATimeWithNoRestartAndNoFailedWrite(release, rpoBytes);
     }
@@ -51,7 +54,9 @@ final class UpgradeSystemIT {
         "1f848dfb, 0",
         "1f848dfb, 1048576",
         "973606ed, 0",
-        "973606ed, 1048576"
+        "973606ed, 1048576",
+        "a4d2961a, 0",
+        "a4d2961a, 1048576"
     })
     void fromEarlierReleases(String release, long rpoBytes) throws Exception {
         replacesAgentsOneAtATimeWithNoRestartAndNoFailedWrite(release, rpoBytes);
@@ -60,7 +65,7 @@ final class UpgradeSystemIT {
     private void replacesAgentsOneAtATimeWithNoRestartAndNoFailedWrite(String release, long rpoBytes) throws Exception {
         try (var lab = Lab.build(releasedJar(release), NET, settings(rpoBytes), 3, time, _ -> {})) {
             try {
-                upgradeWhileClientsWrite(lab);
+                upgradeWhileClientsWrite(lab, release);
             } catch (AssertionError | Exception failure) {
                 System.err.println("the logs are kept in " + lab.keepLogs());
                 throw failure;
@@ -68,7 +73,7 @@ final class UpgradeSystemIT {
         }
     }
 
-    private void upgradeWhileClientsWrite(Lab lab) throws Exception {
+    private void upgradeWhileClientsWrite(Lab lab, String release) throws Exception {
         var primary = lab.hosts().getFirst();
         try (var connection = ServiceClients.connect(url(primary, POSTGRES), lab.login());
                 var statement = connection.createStatement()) {
@@ -94,10 +99,17 @@ final class UpgradeSystemIT {
         }
 
         assertThat(postmasterStartTimes(lab)).isEqualTo(started);
-        assertThat(watchdogs(primary))
-                .as("the old watchdog cannot freeze")
-                .hasSize(1)
-                .doesNotContainAnyElementsOf(oldWatchdogs);
+        if (WITHOUT_FREEZE.contains(release)) {
+            assertThat(watchdogs(primary))
+                    .as("the old watchdog cannot freeze")
+                    .hasSize(1)
+                    .doesNotContainAnyElementsOf(oldWatchdogs);
+        } else {
+            assertThat(watchdogs(primary))
+                    .as("the new agent continues with the watchdog that it finds")
+                    .hasSize(1)
+                    .isEqualTo(oldWatchdogs);
+        }
         assertThat(lab.api().cluster().leader()).isEqualTo(before.leader());
         assertThat(lab.api().cluster().epoch()).isEqualTo(before.epoch());
         assertThat(lab.api().verify().holds()).isTrue();
