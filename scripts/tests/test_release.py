@@ -142,8 +142,8 @@ class HistoryTest(InRepository):
         self.assertTrue(history.could_fix("soak", failed, commit("docs/install.md", "")))
 
 
-def report(*violations):
-    written = json.loads((ROOT / "app/src/test/resources/released/format-4/report.json").read_text())
+def report(*violations, stored_format=5):
+    written = json.loads((ROOT / f"app/src/test/resources/released/format-{stored_format}/report.json").read_text())
     return {**written, "violations": [{"invariant": each, "trials": 1, "seeds": [2]} for each in violations]}
 
 
@@ -151,6 +151,7 @@ class SeedsTest(InRepository):
     def test_only_a_tolerable_failure_with_a_known_cause_ships(self):
         known = {("single-fault", 2): "a-plan"}
         self.assertEqual(seeds.blockers(report(), {}), [])
+        self.assertEqual(seeds.blockers(report(stored_format=4), {}), [])
         self.assertEqual(seeds.blockers(report(10), known), [])
         self.assertEqual(seeds.rates([report(10, 12)], known), ["known bug a-plan: 1 of 2 trials"])
         self.assertTrue(seeds.blockers(report(10), {}))

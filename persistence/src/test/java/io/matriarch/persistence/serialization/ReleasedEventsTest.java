@@ -13,8 +13,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Events written by the releases of format 1 (commit a4210895), 2 (1f848dfb), 3 (973606ed) and 4 (a4d2961a), with their fields, variants and enum constants.
- * The codec skips unknown JSON keys, so only writing an event again shows that a renamed field would be lost. The files are never edited.
+ * Events written by the releases of format 1 (commit a4210895), 2 (1f848dfb), 3 (973606ed), 4 (a4d2961a) and 5 (3ca1d16b), with their fields,
+ * variants and enum constants. The codec skips unknown JSON keys, so only writing an event again shows that a renamed field would be lost.
+ * The files are never edited.
  */
 class ReleasedEventsTest {
 
@@ -48,11 +49,11 @@ class ReleasedEventsTest {
         return roundTrips(lines);
     }
 
-    /** Only what format 5 adds. */
     @TestFactory
     Stream<DynamicTest> anEventOrSnapshotOfFormat5LosesNothing() throws IOException {
         var lines = Files.readAllLines(Path.of("src/test/resources/released/format-5.jsonl"));
-        assertThat(String.join("", lines)).contains(NamedSetting.FAILOVER_DELAY.key(), "\"failoverDelay\"");
+        assertThat(String.join("", lines))
+                .contains("cluster-state.v8", NamedSetting.FAILOVER_DELAY.key(), "\"failoverDelay\"");
         return roundTrips(lines);
     }
 
