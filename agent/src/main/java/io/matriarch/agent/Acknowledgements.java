@@ -5,6 +5,7 @@ import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.agent.Assignment.Quorum;
+import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.StandbyName;
@@ -38,6 +39,39 @@ final class Acknowledgements {
 
     static void leadershipEnded(Turn turn) {
         turn.acknowledging = turn.acknowledging.unrecorded();
+    }
+
+    /** Measures the standbys' lag at each poll of a primary that may go on without them. */
+    static void measureLag(Turn turn) {
+        var server = turn.server.seen();
+        if (!(turn.pledge.assignment().orElse(null) instanceof Lead goal)
+                || goal.quorum().isEmpty()
+                || SyncPolicy.of(turn.config.settings()).strict()) {
+            turn.acknowledging = turn.acknowledging.withLag(StandbyLag.NONE);
+        } else if (turn.seen && server.isWritable() && server.position().isPresent()) {
+            var others = turn.config.members().stream()
+                    .map(Member::instance)
+                    .filter(id -> !id.equals(turn.config.instance()))
+                    .toList();
+            turn.acknowledging = turn.acknowledging.withLag(turn.acknowledging
+                    .lag()
+                    .polled(
+                            goal.epoch(),
+                            others,
+                            goal.quorum().get().standbys(),
+                            server.standbys(),
+                            server.position().get(),
+                            turn.now));
+        }
+    }
+
+    /** A heartbeat write shows only its own wait, and the next is not sent before it has returned. */
+    static boolean standbysHoldCommits(Turn turn) {
+        return turn.acknowledging
+                .recordedFor(turn.acknowledging.lag().epoch())
+                .filter(stored ->
+                        turn.acknowledging.lag().holdsCommits(stored.record().current()))
+                .isPresent();
     }
 
     /** {@code synchronous_standby_names} may have any value now. */
@@ -178,7 +212,9 @@ final class Acknowledgements {
         if (applied.flatMap(Acknowledging.Applied::end).isEmpty() && haveAllHeard(turn, record, barrier.get())) {
             turn.acknowledging = turn.acknowledging.heard(turn.server.seen().position());
         }
-        var end = turn.acknowledging.applied().flatMap(Acknowledging.Applied::end);
+        var end = needsMoreThanBefore(record)
+                ? turn.acknowledging.applied().flatMap(Acknowledging.Applied::end)
+                : barrier;
         if (end.isPresent() && isHeld(turn, record, end.get())) {
             LeaseKeeping.record(turn, record.arrived(), revision);
         }
@@ -210,6 +246,16 @@ final class Acknowledgements {
             var first = record.former().contains(StandbySet.NONE);
             turn.serve(new ServerWork.Count(record.epoch(), record.current(), first));
         }
+    }
+
+    /**
+     * Only then does a WAL sender that has not reloaded matter (L2). Otherwise it needs k standbys or more that have flushed a commit behind the
+     * barrier, and the senders of those have reloaded.
+     */
+    private static boolean needsMoreThanBefore(StandbyRecord record) {
+        return record.former().stream()
+                .anyMatch(set -> !set.isEmpty()
+                        && set.acknowledgements() < record.current().acknowledgements());
     }
 
     /**

@@ -13,10 +13,17 @@ import java.util.Optional;
  * @param recorded what etcd was last seen to have, while the key is held
  * @param applied what PostgreSQL counts by, as far as it was told in this life of the agent
  * @param foundAsync whether this agent found PostgreSQL without a synchronous set of quorum mode; it matters only until etcd answers
+ * @param lag of the standbys, where the cluster is not strict
  */
-record Acknowledging(boolean known, Optional<StoredStandbys> recorded, Optional<Applied> applied, boolean foundAsync) {
+record Acknowledging(
+        boolean known,
+        Optional<StoredStandbys> recorded,
+        Optional<Applied> applied,
+        boolean foundAsync,
+        StandbyLag lag) {
 
-    static final Acknowledging UNKNOWN = new Acknowledging(false, Optional.empty(), Optional.empty(), false);
+    static final Acknowledging UNKNOWN =
+            new Acknowledging(false, Optional.empty(), Optional.empty(), false, StandbyLag.NONE);
 
     /**
      * What PostgreSQL was told.
@@ -28,22 +35,22 @@ record Acknowledging(boolean known, Optional<StoredStandbys> recorded, Optional<
     record Applied(Epoch epoch, StandbySet standbys, Optional<Lsn> barrier, Optional<Lsn> end) {}
 
     Acknowledging adopted(boolean async) {
-        return new Acknowledging(known, recorded, applied, async);
+        return new Acknowledging(known, recorded, applied, async, lag);
     }
 
     /** Etcd has said so. */
     Acknowledging recorded(Optional<StoredStandbys> seen) {
-        return new Acknowledging(true, seen, applied, false);
+        return new Acknowledging(true, seen, applied, false, lag);
     }
 
     /** Another may lead by now, and have its own on record. */
     Acknowledging unrecorded() {
-        return new Acknowledging(false, Optional.empty(), applied, false);
+        return new Acknowledging(false, Optional.empty(), applied, false, lag);
     }
 
     Acknowledging applied(Epoch epoch, StandbySet standbys, Optional<Lsn> barrier) {
         return new Acknowledging(
-                known, recorded, Optional.of(new Applied(epoch, standbys, barrier, Optional.empty())), foundAsync);
+                known, recorded, Optional.of(new Applied(epoch, standbys, barrier, Optional.empty())), foundAsync, lag);
     }
 
     /** Every process of PostgreSQL has heard of it. */
@@ -52,7 +59,8 @@ record Acknowledging(boolean known, Optional<StoredStandbys> recorded, Optional<
                 known,
                 recorded,
                 applied.map(now -> new Applied(now.epoch(), now.standbys(), now.barrier(), end)),
-                foundAsync);
+                foundAsync,
+                lag);
     }
 
     /** PostgreSQL waits for nobody. */
@@ -62,7 +70,11 @@ record Acknowledging(boolean known, Optional<StoredStandbys> recorded, Optional<
 
     /** Nothing is known of what PostgreSQL counts by. */
     Acknowledging unapplied() {
-        return new Acknowledging(known, recorded, Optional.empty(), foundAsync);
+        return new Acknowledging(known, recorded, Optional.empty(), foundAsync, lag);
+    }
+
+    Acknowledging withLag(StandbyLag next) {
+        return new Acknowledging(known, recorded, applied, foundAsync, next);
     }
 
     Optional<StoredStandbys> recordedFor(Epoch epoch) {

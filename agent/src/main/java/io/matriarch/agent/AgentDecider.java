@@ -46,6 +46,7 @@ public final class AgentDecider {
         Singing.discardPause(turn, nowNanos - state.quiet().untilNanos());
         absorb(turn, input);
         Singing.noteProgress(turn);
+        Acknowledgements.measureLag(turn);
         WriteDeadline.update(turn);
         ServerNews.updateDemotionDeadline(turn);
         LeaseKeeping.fence(turn);

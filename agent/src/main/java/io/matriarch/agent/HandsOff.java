@@ -17,10 +17,19 @@ final class HandsOff {
 
     /** In place of every step towards the goal. */
     static void pursue(Turn turn) {
-        if (turn.pledge.assignment().orElse(null) instanceof Assignment.Lead lead) {
-            LeaseKeeping.isHeldFor(turn, lead);
+        if (turn.pledge.assignment().orElse(null) instanceof Assignment.Lead lead
+                && LeaseKeeping.isHeldFor(turn, lead)
+                && maintainsSet(turn, lead)) {
+            Acknowledgements.pursue(turn, lead);
         }
         AgentDecider.describe(turn);
+    }
+
+    /** Otherwise a standby that the operator stops would hold all commits. */
+    private static boolean maintainsSet(Turn turn, Assignment.Lead lead) {
+        return lead.quorum().flatMap(Assignment.Quorum::inPause).isPresent()
+                && turn.server.isUp()
+                && turn.server.seen().isWritable();
     }
 
     /** Whether a server that has exited is taken as stopped, without killing what works in its data directory: that may be pg_ctl restart. */

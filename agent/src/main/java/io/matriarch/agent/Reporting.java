@@ -272,7 +272,8 @@ final class Reporting {
                 SiteLink.report(turn),
                 Optional.empty(),
                 Optional.of(true).filter(_ -> WriteDeadline.mayRunAsOnlyMember(turn)),
-                Optional.of(conditions).filter(all -> !all.isEmpty()));
+                Optional.of(conditions).filter(all -> !all.isEmpty()),
+                Optional.of(turn.acknowledging.lag().lagging()).filter(all -> !all.isEmpty()));
     }
 
     private static Optional<Activity> ofRepository(Turn turn) {

@@ -183,9 +183,9 @@ final class Singing {
         if (commitsHang(turn)) {
             return Optional.of(Ailment.COMMITS_HANG);
         }
-        return isSilentFor(turn, turn.canary.counted(), turn.timings().silence()) && !commitsAreLate(turn)
-                ? Optional.of(Ailment.COMMITS_WAIT)
-                : Optional.empty();
+        var waits = isSilentFor(turn, turn.canary.counted(), turn.timings().silence())
+                || Acknowledgements.standbysHoldCommits(turn);
+        return waits && !commitsAreLate(turn) ? Optional.of(Ailment.COMMITS_WAIT) : Optional.empty();
     }
 
     /** Whether no commit has returned and no WAL has been flushed for longer than load explains. */

@@ -171,13 +171,33 @@ class QuorumTest {
 
         world.links = List.of(link(OTHER, 2, 4999), link(THIRD, 2, 5000));
         world.runs(Duration.ofSeconds(5));
+        assertThat(inForce(world)).containsExactly(BOTH);
+    }
+
+    @Test
+    void theWalSenderOfADroppedStandbyDoesNotKeepTheFormerSetInForce() {
+        var world = settledLeader(BOTH);
+        world.position = new Lsn(5000);
+        world.links = List.of(link(OTHER, 2, 5000), link(THIRD, 2, 1000));
+        world.told(leadCounting(2, ONE)).runs(Duration.ofSeconds(1));
+        assertThat(inForce(world)).containsExactly(ONE);
+    }
+
+    @Test
+    void waitsForEveryWalSenderWhenMoreStandbysHaveToAcknowledge() {
+        var fourth = InstanceId.parse("pg-test-4");
+        var three = StandbySet.of(List.of(OTHER, THIRD, fourth));
+        var world = settledLeader(BOTH);
+        world.position = new Lsn(5000);
+        world.links = List.of(link(OTHER, 2, 4999), link(THIRD, 2, 5000), link(fourth, 2, 5000));
+        world.told(leadCounting(2, three)).runs(Duration.ofSeconds(5));
         assertThat(inForce(world))
                 .as("the sender of one may still count as before")
-                .containsExactly(ONE, BOTH);
+                .contains(BOTH);
 
-        world.links = List.of(link(OTHER, 2, 5000), link(THIRD, 2, 5000));
+        world.links = List.of(link(OTHER, 2, 5000), link(THIRD, 2, 5000), link(fourth, 2, 5000));
         world.runs(Duration.ofSeconds(5));
-        assertThat(inForce(world)).containsExactly(BOTH);
+        assertThat(inForce(world)).containsExactly(three);
     }
 
     @Test

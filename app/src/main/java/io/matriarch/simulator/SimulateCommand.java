@@ -111,13 +111,16 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
             names = "--profile",
             paramLabel = "NAME",
             description =
-                    "Fault profile: single-fault (default), pair, cascade, moments, swarm, gray, calm or bootstrap;"
+                    "Fault profile: single-fault (default), pair, cascade, moments, swarm, gray, calm or bootstrap,"
+                            + " in the default mode unless --config has pg_rpo, and in async mode with async- in front;"
+                            + " standbys (they are lost, hung, slow or flapping);"
                             + " quorum, quorum-cascade, quorum-moments or quorum-swarm (single-fault, cascade, moments and swarm"
                             + " with pg_rpo 0); unusual or quorum-unusual (rare faults that no other profile uses); busy or"
                             + " quorum-busy (a high write rate with stalls of up to 5 s, where no failover may happen);"
                             + " harm or quorum-harm (only Matriarch and etcd fail);"
                             + " no-orchestrator, no-orchestrator-cascade or hand-over, also with quorum- in front (agents decide);"
-                            + " storage or async-storage (disks damage or lose WAL); operations or async-operations"
+                            + " storage, default-storage or async-storage (disks damage or lose WAL);"
+                            + " operations, default-operations or async-operations"
                             + " (a fault at a phase of an operation); sites or quorum-sites (two sites change direction);"
                             + " operator or quorum-operator (sequences of careless commands); a fault"
                             + " area such as network; or a single fault such as host-crashed.")
@@ -392,13 +395,19 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
             }
         }
         return new Setup(
-                own.trial(), named, Optional.ofNullable(config), jobs(), Optional.ofNullable(out), BuildInfo.read());
+                own.trial(),
+                own.declaresRpo(),
+                named,
+                Optional.ofNullable(config),
+                jobs(),
+                Optional.ofNullable(out),
+                BuildInfo.read());
     }
 
     private OwnSettings settings() {
         var defaults = TrialSettings.defaults(Calibration.shipped());
         if (config == null) {
-            return new OwnSettings(defaults, Optional.empty());
+            return new OwnSettings(defaults, false, Optional.empty());
         }
         return switch (SettingsFile.load(config, defaults, Laboratories::calibration)) {
             case SettingsReading.Loaded(var settings) -> settings;

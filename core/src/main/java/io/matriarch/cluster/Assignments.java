@@ -24,6 +24,7 @@ import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.internal.sync.DeadlineWaiver;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.util.List;
 import java.util.Optional;
@@ -84,7 +85,7 @@ public final class Assignments {
                             leader.epoch(),
                             false,
                             Optional.empty(),
-                            new Quorum(state.standbys(), Optional.empty()),
+                            new Quorum(state.standbys(), Optional.empty(), Optional.empty(), maintainsSetInPause()),
                             ownHistory())
                     .waiving(DeadlineWaiver.of(state));
         }
@@ -96,6 +97,13 @@ public final class Assignments {
         return Relays.sourceFor(state, id)
                 .map(source -> relayed.copying(relay(source)))
                 .orElse(relayed);
+    }
+
+    /** In an adoption or a release the set is Patroni's. */
+    private Optional<Boolean> maintainsSetInPause() {
+        return state.handsOff()
+                .filter(_ -> state.handover().isEmpty()
+                        && !SyncPolicy.of(state.settings()).strict());
     }
 
     private RecordedHistory history(Leadership leader, InstanceId id) {
@@ -222,7 +230,7 @@ public final class Assignments {
     }
 
     private static Quorum quorum(StandbySet standbys, Optional<Long> revokedAt, Optional<SharedWal> shared) {
-        return new Quorum(standbys, revokedAt, shared.flatMap(wal -> wal.heldBy(standbys)));
+        return new Quorum(standbys, revokedAt, shared.flatMap(wal -> wal.heldBy(standbys)), Optional.empty());
     }
 
     private Assignment.Lead lead(

@@ -24,6 +24,7 @@ import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverAbandoned;
@@ -34,10 +35,12 @@ import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.site.SiteSwitch;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -126,9 +129,21 @@ public final class ClusterReactions {
         if (state.change().isPresent()) {
             var progress =
                     new ChangeProgress(state, seen, now).react(state.change().get());
-            return progress.events().isEmpty() ? withTasks(progress) : withSuspicion(progress);
+            return progress.events().isEmpty()
+                    ? standbysBeforeSwitchover().map(Reaction::of).orElseGet(() -> withTasks(progress))
+                    : withSuspicion(progress);
         }
         return state.leader().map(this::withLeader).orElseGet(this::bootstrap);
+    }
+
+    /** The primary serves during a switchover's checkpoint and drain, which can take minutes. */
+    private Optional<StandbySetChosen> standbysBeforeSwitchover() {
+        return state.change().orElse(null) instanceof LeadershipChange.Switchover switchover
+                        && switchover.isBeingPrepared()
+                        && !SyncPolicy.of(state.settings()).strict()
+                        && conditionOf(state.leader().orElseThrow()) instanceof LeaderCondition.Well
+                ? StandbyChoice.event(state, seen, Timings.of(state.settings()), now)
+                : Optional.empty();
     }
 
     private Reaction withTasks(Reaction reaction) {

@@ -88,7 +88,8 @@ public final class DeciderNeed {
                         .filter(ailment -> ailment == AgentReport.Ailment.WAL_DISK_FULL
                                 || ailment == AgentReport.Ailment.DATA_DISK_FULL)
                         .isPresent();
-        return because("the leader does not accept writes", !LeaderCondition.leads(state, report) || blocksWrites);
+        return because("the leader does not accept writes", !LeaderCondition.leads(state, report) || blocksWrites)
+                .or(() -> because("the synchronous standby set is outdated", StandbyChoice.isDue(state, report)));
     }
 
     private static Optional<String> ofStandby(ClusterState state, InstanceState own, AgentReport report) {

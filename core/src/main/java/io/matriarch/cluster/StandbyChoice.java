@@ -3,11 +3,14 @@ package io.matriarch.cluster;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.cluster.internal.common.MembershipProgress;
 import io.matriarch.cluster.internal.common.Relays;
+import io.matriarch.failover.Contact;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.StandbySetChosen;
@@ -21,8 +24,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Whose acknowledgements the leader shall count, in quorum mode; asked only while the leader is well. Who streams comes in at once;
- * who has not streamed for a while goes, so that a failover does not depend on it. The last one goes only with {@code pg_sync_strict: false}.
+ * Whose acknowledgements the leader shall count, in quorum mode; asked only while the leader is well. A standby that streams is added,
+ * and one that has not for a while is dropped, so that a failover does not depend on it. With {@code pg_sync_strict: false} it also has to keep up,
+ * and the last one can be dropped too (ADR 66).
  */
 final class StandbyChoice {
 
@@ -40,7 +44,24 @@ final class StandbyChoice {
             return Optional.empty();
         }
         return Optional.of(new StandbySetChosen(
-                state.leader().orElseThrow().epoch(), wanted, reason(state, wanted.standbys(), available, there), now));
+                state.leader().orElseThrow().epoch(),
+                wanted,
+                reason(state, seen, wanted.standbys(), available, there),
+                now));
+    }
+
+    /** Whether the primary's report alone shows that the set has to follow the standbys' lag. */
+    static boolean isDue(ClusterState state, AgentReport primary) {
+        if (!state.isQuorum() || SyncPolicy.of(state.settings()).strict()) {
+            return false;
+        }
+        var keepingUp = state.instances().values().stream()
+                .filter(member -> member.membership() == Membership.JOINED && mayAcknowledge(state, member))
+                .map(InstanceState::id)
+                .filter(id -> !state.isLedBy(id) && !isDrained(state, id) && !primary.showsLagOf(id))
+                .toList();
+        var wanted = state.standbysOf(Zones.of(state).synchronousFor(primary.instance(), keepingUp));
+        return !wanted.isEmpty() && !wanted.equals(state.standbys());
     }
 
     /**
@@ -82,7 +103,8 @@ final class StandbyChoice {
             var streamed = state.standbys().standbys().contains(id) && !isMissed(state, instance, seen, timings, now);
             if ((streamed || Streaming.isConfirmed(state, seen, id))
                     && !state.isLedBy(id)
-                    && mayAcknowledge(state, instance)) {
+                    && mayAcknowledge(state, instance)
+                    && !lags(state, seen, id)) {
                 there.add(id);
             }
         }
@@ -90,6 +112,14 @@ final class StandbyChoice {
         var staying = new TreeSet<>(there);
         staying.removeIf(id -> isDrained(state, id));
         return staying.isEmpty() ? there : staying;
+    }
+
+    private static boolean lags(ClusterState state, Observations seen, InstanceId standby) {
+        return !SyncPolicy.of(state.settings()).strict()
+                && seen.node(state.leader().orElseThrow().instance())
+                        .report()
+                        .filter(report -> report.showsLagOf(standby))
+                        .isPresent();
     }
 
     private static boolean isDrained(ClusterState state, InstanceId id) {
@@ -115,11 +145,21 @@ final class StandbyChoice {
     private static boolean isMissed(
             ClusterState state, InstanceState instance, Observations seen, Timings timings, Instant now) {
         return instance.task().filter(task -> task.kind().removes()).isPresent()
+                || isLostPredecessor(state, instance, seen)
                 || MembershipProgress.isOutOfTouch(state, seen, seen.node(instance.id()), timings, now);
+    }
+
+    /** With two instances a new primary begins by waiting for the old one, whose loss the failover has established already. */
+    private static boolean isLostPredecessor(ClusterState state, InstanceState instance, Observations seen) {
+        return !SyncPolicy.of(state.settings()).strict()
+                && instance.membership() == Membership.LOST
+                && seen.node(instance.id()).contact() instanceof Contact.Detached gone
+                && !gone.hostAnswers();
     }
 
     private static String reason(
             ClusterState state,
+            Observations seen,
             SortedSet<InstanceId> after,
             SortedSet<InstanceId> available,
             SortedSet<InstanceId> inZones) {
@@ -134,12 +174,16 @@ final class StandbyChoice {
         var words = new java.util.ArrayList<String>();
         come.forEach(id -> words.add(
                 id + (available.contains(id) ? " is streaming" : " is required because it is in another zone")));
-        gone.forEach(id -> words.add(id + whyGone(state, id, available, inZones)));
+        gone.forEach(id -> words.add(id + whyGone(state, seen, id, available, inZones)));
         return String.join(", ", words) + (after.isEmpty() ? "; pg_sync_strict is false" + LostHosts.ONE_COPY : "");
     }
 
     private static String whyGone(
-            ClusterState state, InstanceId id, SortedSet<InstanceId> available, SortedSet<InstanceId> inZones) {
+            ClusterState state,
+            Observations seen,
+            InstanceId id,
+            SortedSet<InstanceId> available,
+            SortedSet<InstanceId> inZones) {
         if (state.instance(id)
                 .filter(member -> member.hostOrNone().phase().isOutOfService())
                 .isPresent()) {
@@ -148,10 +192,13 @@ final class StandbyChoice {
         if (available.contains(id)) {
             return inZones.contains(id) ? " ranks below the others" : " is in the primary's zone";
         }
-        return state.instance(id)
-                        .filter(standby -> !mayAcknowledge(state, standby))
-                        .isPresent()
-                ? " may no longer be synchronous"
+        if (state.instance(id)
+                .filter(standby -> !mayAcknowledge(state, standby))
+                .isPresent()) {
+            return " may no longer be synchronous";
+        }
+        return lags(state, seen, id) && Streaming.isConfirmed(state, seen, id)
+                ? " does not keep up"
                 : " stopped streaming";
     }
 }

@@ -9,6 +9,7 @@ import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.site.SiteReport;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -138,7 +139,11 @@ public sealed interface LeaderCondition {
         var node = seen.node(leader.instance());
         var server = report.postgres();
         var seenAt = node.reportedAt().orElse(now);
-        var deserted = report.commitsWait() && new SynchronousStandbys(state, leader, seen, timings, now).isDeserted();
+        // In a pause no failover ends the wait, so a primary that is not strict goes on without its standbys.
+        var goesOnAlone = state.paused() && !SyncPolicy.of(state.settings()).strict();
+        var deserted = report.commitsWait()
+                && !goesOnAlone
+                && new SynchronousStandbys(state, leader, seen, timings, now).isDeserted();
         var full = server.isWritable() && Room.isOnlyElsewhere(state, leader.instance(), seen);
         if (leads(state, report) && !deserted && !full) {
             // One late report of a standby must not end the suspicion, or pg_failover_delay would begin again.

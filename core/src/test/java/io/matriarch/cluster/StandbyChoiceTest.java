@@ -4,9 +4,11 @@ import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.internal.rollout.CommitWarning;
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -32,6 +34,56 @@ class StandbyChoiceTest {
         assertThat(scene.primaryAt(1, END).react().state().standbys().standbys())
                 .hasSize(2);
         assertThat(scene.waitingAt(1, END).react().state().standbys()).isEqualTo(StandbySet.NONE);
+    }
+
+    @Test
+    void aStandbyThatStreamsAndLagsIsDroppedUnlessTheClusterIsStrict() {
+        var scene = declared(NOT_STRICT, 1).showingLag(1, 3).react();
+
+        assertThat(scene.state().standbys()).hasToString("any 1 of pg-test-2");
+        assertThat(((StandbySetChosen) scene.recorded().getLast()).reason()).isEqualTo("pg-test-3 does not keep up");
+        assertThat(scene.primaryAt(1, END).react().state().standbys()).hasToString("any 1 of pg-test-2, pg-test-3");
+        assertThat(declared(SyncPolicy.DEFAULT, 1)
+                        .showingLag(1, 3)
+                        .react()
+                        .state()
+                        .standbys())
+                .hasToString("any 1 of pg-test-2, pg-test-3");
+    }
+
+    @Test
+    void laggingStandbysStayWhileCommitsDoNotWaitForThem() {
+        var scene = declared(NOT_STRICT, 1);
+
+        assertThat(scene.showingLag(1, 2, 3).react().state().standbys().standbys())
+                .hasSize(2);
+        assertThat(scene.waitingAt(1, END).showingLag(1, 2, 3).react().state().standbys())
+                .isEqualTo(StandbySet.NONE);
+    }
+
+    @Test
+    void theSetFollowsTheStandbysWhileASwitchoverIsPrepared() {
+        var scene = declared(NOT_STRICT, 1).commanded(new ClusterCommand.Switchover(Optional.of(instance(2))));
+
+        scene.waitingAt(1, END).showingLag(1, 2, 3).react();
+
+        assertThat(scene.state().change()).isPresent();
+        assertThat(scene.state().standbys()).isEqualTo(StandbySet.NONE);
+    }
+
+    @Test
+    void theSetIsMaintainedInAnOperatorsPauseUnlessTheClusterIsStrict() {
+        assertThat(inPause(NOT_STRICT)).contains(true);
+        assertThat(inPause(SyncPolicy.DEFAULT)).isEmpty();
+    }
+
+    private static Optional<Boolean> inPause(SyncPolicy policy) {
+        var state = declared(policy, 1)
+                .commanded(new ClusterCommand.Pause(Optional.of(true)))
+                .state();
+        return ((Assignment.Lead) Assignments.of(state, instance(1)).orElseThrow())
+                .quorum()
+                .flatMap(Assignment.Quorum::inPause);
     }
 
     @Test

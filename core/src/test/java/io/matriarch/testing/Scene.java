@@ -60,6 +60,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A cluster pg-test of three instances on the stage: pg-test-1 leads, the others stream, everybody is attached and well. Each
@@ -351,6 +352,37 @@ public final class Scene {
     /** The same, for want of standbys. */
     public Scene waitingAt(int seq, String lsn) {
         return ailingAt(seq, lsn, Ailment.COMMITS_WAIT);
+    }
+
+    /** What that primary said last, and that these standbys do not keep up. */
+    public Scene showingLag(int seq, Integer... standbys) {
+        var last = lastReport(seq);
+        var report = new AgentReport(
+                last.sequence(),
+                last.instance(),
+                last.accepted(),
+                last.postgres(),
+                last.heldEpoch(),
+                last.authority(),
+                last.activity(),
+                last.outcomes(),
+                last.obstacle(),
+                last.pledged(),
+                last.ailment(),
+                last.troubles(),
+                last.appeal(),
+                last.archive(),
+                last.probe(),
+                last.awaitsFirstWrite(),
+                last.newerConfiguration(),
+                last.storage(),
+                last.site(),
+                last.clients(),
+                last.onlyMember(),
+                last.conditions(),
+                Optional.of(Stream.of(standbys).map(Scene::instance).toList()));
+        seen = seen.with(instance(seq), node -> node.reported(report, now));
+        return this;
     }
 
     /** What it said last, and that etcd does not hear it. */

@@ -9,6 +9,7 @@ import io.matriarch.http.wire.ClusterBody;
 import io.matriarch.http.wire.EventsBody;
 import io.matriarch.http.wire.FailoverRequest;
 import io.matriarch.http.wire.NoBody;
+import io.matriarch.http.wire.PauseRequest;
 import io.matriarch.http.wire.Problem;
 import io.matriarch.http.wire.SwitchoverRequest;
 import io.matriarch.http.wire.VerificationBody;
@@ -95,6 +96,10 @@ public final class Api implements AutoCloseable {
 
     public AnswerBody pause() {
         return post(cluster + "/pause", new NoBody(), AnswerBody.class);
+    }
+
+    public AnswerBody pauseHandsOff() {
+        return post(cluster + "/pause", new PauseRequest(Optional.of(true)), AnswerBody.class);
     }
 
     public AnswerBody resume() {

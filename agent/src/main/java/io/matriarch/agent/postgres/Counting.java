@@ -40,19 +40,26 @@ final class Counting {
     /**
      * @param waitsFor synchronous_standby_names
      * @param first whether commits may have waited for nobody until now; otherwise a standby first needs a {@link CheckpointerProof}
+     * @param handsOff whether an operator may have edited the configuration, which is then reloaded only if it has to be
      */
-    Counted by(String waitsFor, boolean first, Supplier<ServerSettings> settings) {
+    Counted by(String waitsFor, boolean first, boolean handsOff, Supplier<ServerSettings> settings) {
         var waited = false;
         try {
             waited = !installation.waitsFor().equals(Configuration.NOBODY);
-            installation.waitFor(waitsFor, settings);
+            if (handsOff) {
+                installation.waitForInPause(waitsFor);
+            } else {
+                installation.waitFor(waitsFor, settings);
+            }
         } catch (IOException e) {
             return failed("cannot write the PostgreSQL configuration: " + e.getMessage());
         }
         if (postmaster.running().isEmpty()) {
             return new Counted(new Outcome.Done(), Optional.empty());
         }
-        postmaster.signal(Signal.HUP);
+        if (!handsOff || !isKnown(waitsFor)) {
+            postmaster.signal(Signal.HUP);
+        }
         var needsProof = installation.isStandby() && !waitsFor.equals(Configuration.NOBODY);
         if (needsProof && !first && !isProven()) {
             return new Counted(

@@ -185,6 +185,13 @@ final class Installation {
         configure(settings.get(), configuredRole(), waitsFor);
     }
 
+    /** Changes synchronous_standby_names and keeps what an operator has edited. */
+    synchronized void waitForInPause(String waitsFor) throws IOException {
+        var file = home.data().resolve("postgresql.conf");
+        checkpointer.configured(waitsFor);
+        files.update(file, Configuration.withWaitsFor(Files.readString(file), waitsFor));
+    }
+
     /** Changes the settings, and keeps the role and synchronous_standby_names. */
     synchronized void reconfigure(ServerSettings settings) throws IOException {
         configure(settings, configuredRole(), waitsFor());

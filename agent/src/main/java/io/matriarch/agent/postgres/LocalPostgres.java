@@ -313,7 +313,7 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public Counted count(Epoch epoch, StandbySet standbys, boolean first) {
         return new Counting(installation, postmaster, waiting, server::newConnection)
-                .by(Configuration.waitingFor(epoch, standbys), first, () -> server.settings);
+                .by(Configuration.waitingFor(epoch, standbys), first, server.handsOff, () -> server.settings);
     }
 
     @Override

@@ -36,6 +36,7 @@ import java.util.Optional;
  * @param clients only in the reports to an orchestrator, and absent from 0.3.0
  * @param onlyMember true while the primary may run without a write deadline because it knows of no other member; absent otherwise
  * @param conditions the {@code troubles} with their codes; absent if there are none, and from 0.4.0. Read them with {@link Condition#in}
+ * @param lagging on a primary that is not strict, the standbys that must not be synchronous: they do not keep up, or have not for long enough
  */
 public record AgentReport(
         long sequence,
@@ -59,7 +60,8 @@ public record AgentReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteReport> site,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ClientsReport> clients,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> onlyMember,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Condition>> conditions) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Condition>> conditions,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<InstanceId>> lagging) {
 
     /** Of an instance that does not count on being the only member. */
     public AgentReport(
@@ -104,6 +106,7 @@ public record AgentReport(
                 storage,
                 site,
                 clients,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -315,7 +318,13 @@ public record AgentReport(
                 site,
                 seen,
                 onlyMember,
-                conditions);
+                conditions,
+                lagging);
+    }
+
+    /** See {@link #lagging}. */
+    public boolean showsLagOf(InstanceId standby) {
+        return lagging.filter(all -> all.contains(standby)).isPresent();
     }
 
     /** What a server suffers from that runs and answers. */
@@ -470,6 +479,7 @@ public record AgentReport(
                 && newerConfiguration.equals(other.newerConfiguration)
                 && storage.equals(other.storage)
                 && onlyMember.equals(other.onlyMember)
+                && lagging.equals(other.lagging)
                 && clients.flatMap(ClientsReport::progress).equals(other.clients.flatMap(ClientsReport::progress))
                 && clients.flatMap(ClientsReport::targets).equals(other.clients.flatMap(ClientsReport::targets))
                 && site.map(SiteReport::withoutFigures).equals(other.site.map(SiteReport::withoutFigures))

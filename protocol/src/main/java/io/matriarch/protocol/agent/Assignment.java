@@ -261,15 +261,17 @@ public sealed interface Assignment {
      *     were counted against: while it still is that one, the key may be taken although the old leader holds it. Absent when the
      *     old leader has given it back, or its lease has to run out
      * @param held the last epoch, where enough of {@code standbys} have all that was acknowledged in it: then the new leader owes nothing
+     * @param inPause true if the set is maintained although the agent keeps its hands off; absent otherwise
      */
     record Quorum(
             StandbySet standbys,
             Optional<Long> revokedAt,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> held) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> held,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> inPause) {
 
         /** Perhaps nobody but the new leader has what the last one acknowledged. */
         public Quorum(StandbySet standbys, Optional<Long> revokedAt) {
-            this(standbys, revokedAt, Optional.empty());
+            this(standbys, revokedAt, Optional.empty(), Optional.empty());
         }
     }
 

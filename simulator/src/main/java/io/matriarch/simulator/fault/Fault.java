@@ -58,6 +58,13 @@ public sealed interface Fault {
      */
     record WalSenderHung(Target target) implements OnNodes {}
 
+    /** A standby flushes and confirms all WAL so many seconds late, at most 15. Lasts. */
+    record ReplicationSlow(Target target, double seconds) implements OnNodes {
+        public ReplicationSlow {
+            Require.that(seconds > 0 && seconds <= 15, "seconds %s must be above 0 and at most 15", seconds);
+        }
+    }
+
     /** WAL is received and not replayed. Lasts. */
     record ReplayPaused(Target target) implements OnNodes {}
 

@@ -173,7 +173,13 @@ public enum FaultKind {
     WAL_EMPTIED(FaultArea.NODE, Fault.WalEmptied.class, 1, 20, draw -> new Fault.WalEmptied(draw.target())),
     OLDER_COPY(FaultArea.NODE, Fault.OlderCopy.class, 1, 15, draw -> new Fault.OlderCopy(draw.target())),
     COMMAND(FaultArea.OPERATOR, Fault.Command.class, OperationPlans::anyCommand),
-    STEP_FAILS(FaultArea.NODE, Fault.StepFails.class, 2, 20, draw -> new Fault.StepFails(draw.target()));
+    STEP_FAILS(FaultArea.NODE, Fault.StepFails.class, 2, 20, draw -> new Fault.StepFails(draw.target())),
+    REPLICATION_SLOW(
+            FaultArea.POSTGRES,
+            Fault.ReplicationSlow.class,
+            5,
+            35,
+            draw -> new Fault.ReplicationSlow(draw.standby(), draw.between(0.2, 10)));
 
     private static final Map<String, FaultKind> BY_WORD =
             Arrays.stream(values()).collect(Collectors.toMap(FaultKind::word, Function.identity()));

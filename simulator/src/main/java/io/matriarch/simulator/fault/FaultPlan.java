@@ -89,6 +89,11 @@ public record FaultPlan(
         return new FaultPlan(nodes, offline, standbyCluster, whileBuilding, others, zones, sync);
     }
 
+    /** The plan under other settings of synchronous replication. */
+    public FaultPlan with(SyncLayout other) {
+        return new FaultPlan(nodes, offline, standbyCluster, whileBuilding, faults, zones, other);
+    }
+
     /** The plan for a cluster of another size, all of whose instances may lead. */
     public FaultPlan on(int otherNodes) {
         return new FaultPlan(otherNodes, 0, standbyCluster, whileBuilding, faults, zones, sync);

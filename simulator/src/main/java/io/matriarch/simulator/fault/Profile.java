@@ -34,8 +34,12 @@ public record Profile(
 
     /** What a cluster does for acknowledged writes. */
     public enum Durability {
-        /** What its settings say. */
+        /** What its settings say; see {@link #withoutRpo}. */
         AS_SET,
+        /** What a cluster gets that declares no {@code pg_rpo}. */
+        DEFAULT,
+        /** They wait for no standby: {@code pg_rpo} is 1 MiB unless the settings have another above 0. */
+        ASYNC,
         /** They wait for standbys: {@code pg_rpo} is 0, whatever the settings say. */
         QUORUM,
         /** As {@link #QUORUM}, from two instances on, and each seed draws {@code pg_sync_strict}, {@code pg_sync_node_count} and {@code sync_priority}. */
@@ -87,7 +91,9 @@ public record Profile(
         /** A careless operator gives sequences of commands among the faults. */
         OPERATOR,
         /** Only Matriarch's own processes and etcd fail. */
-        HARM;
+        HARM,
+        /** In a cluster of two or three, standbys are lost, hung, slow or flapping. */
+        STANDBYS;
 
         /** Whether the hosts of its plans have zones. */
         public boolean hasZones() {
@@ -197,6 +203,13 @@ public record Profile(
         return Objects.requireNonNull(profile);
     }
 
+    /** This profile where the settings declare no {@code pg_rpo}. */
+    public Profile withoutRpo() {
+        return durability == Durability.AS_SET
+                ? new Profile(name, sentence, style, kinds, Durability.DEFAULT, standbyClusters)
+                : this;
+    }
+
     /** Whether each plan has one fault, and that may be any: what {@code pg_rto} is promised for. */
     public boolean isPromised() {
         return style == Style.SINGLE && kinds.size() == usual().size();
@@ -214,7 +227,10 @@ public record Profile(
         var drawsSync = durability == Durability.DRAWN_QUORUM;
         var nodes = style == Style.OPERATOR
                 ? leastNodes
-                : chance.of("plan nodes").nextInt(drawsSync ? FaultPlan.LEAST_NODES : leastNodes, mostNodes + 1);
+                : style == Style.STANDBYS
+                        ? FaultPlan.LEAST_NODES + chance.of("plan nodes").nextInt(2)
+                        : chance.of("plan nodes")
+                                .nextInt(drawsSync ? FaultPlan.LEAST_NODES : leastNodes, mostNodes + 1);
         var offline = nodes >= LEAST_WITH_OFFLINE && chance.of("plan offline").nextInt(ONE_OFFLINE_IN) == 0 ? 1 : 0;
         return new FaultPlan(
                 nodes,
@@ -235,7 +251,10 @@ public record Profile(
                     case OPERATIONS -> OperationPlans.draw(chance);
                     case SITES -> OperationPlans.ofSites(chance);
                     case OPERATOR -> CarelessPlans.draw(chance);
-                    case HARM -> HarmPlans.draw(chance, room, durability == Durability.QUORUM);
+                    case HARM ->
+                        HarmPlans.draw(
+                                chance, room, durability == Durability.QUORUM || durability == Durability.DEFAULT);
+                    case STANDBYS -> StandbyPlans.draw(kinds, chance, room);
                     case STALLS -> Stalls.draw(kinds, chance, room);
                     case UNATTENDED_SINGLE -> UnattendedPlans.throughout(List.of(single(chance, room)), chance, room);
                     case UNATTENDED_CASCADE -> UnattendedPlans.throughout(cascade(chance, room), chance, room);
@@ -360,6 +379,7 @@ public record Profile(
                         && kind != FaultKind.COMMAND
                         && kind != FaultKind.STEP_FAILS
                         && kind != FaultKind.INODES_RUN_OUT
+                        && kind != FaultKind.REPLICATION_SLOW
                         && !kind.isUnattended()
                         && !UNUSUAL.contains(kind)
                         && !ONLY_ALONE.contains(kind)
@@ -424,10 +444,10 @@ public record Profile(
                         .toList());
         var storage = "one host's WAL is damaged, missing, empty or an older copy around a change of primary";
         add(all, inQuorumMode("storage", storage, Style.STORAGE, StoragePlans.KINDS));
-        add(all, "async-storage", storage, Style.STORAGE, StoragePlans.KINDS);
+        add(all, "default-storage", storage, Style.STORAGE, StoragePlans.KINDS);
         var operations = "one operation, with faults and other commands at its phases";
         add(all, inQuorumMode("operations", operations, Style.OPERATIONS, OperationPlans.KINDS));
-        add(all, "async-operations", operations, Style.OPERATIONS, OperationPlans.KINDS);
+        add(all, "default-operations", operations, Style.OPERATIONS, OperationPlans.KINDS);
         addSites(all);
         addOperator(all);
         addHarm(all);
@@ -445,6 +465,15 @@ public record Profile(
                 inQuorumMode(
                         "zone-cascade", "two to six faults in a cluster of three zones", Style.ZONED_CASCADE, every));
         addSync(all);
+        addAsync(all);
+        add(
+                all,
+                "standbys",
+                "standbys of two or three instances are lost, hung, slow or flapping",
+                Style.STANDBYS,
+                StandbyPlans.KINDS);
+        all.replaceAll((name, profile) ->
+                name.equals("standbys") || name.startsWith("default-") ? profile.withoutRpo() : profile);
         for (var area : FaultArea.values()) {
             var name = area == FaultArea.OPERATOR ? "commands" : area.name().toLowerCase(Locale.ROOT);
             if (area == FaultArea.UPSTREAM) {
@@ -487,6 +516,23 @@ public record Profile(
         var sentence = "agents, orchestrators and etcd fail, and no postmaster may end";
         add(all, "harm", sentence, Style.HARM, HarmPlans.KINDS);
         add(all, inQuorumMode("quorum-harm", sentence, Style.HARM, HarmPlans.KINDS));
+    }
+
+    /** Each profile so far that takes its mode from the settings gets a twin in async mode. */
+    private static void addAsync(Map<String, Profile> all) {
+        for (var like : List.copyOf(all.values())) {
+            if (like.durability() == Durability.AS_SET) {
+                add(
+                        all,
+                        new Profile(
+                                "async-" + like.name().replace("default-", ""),
+                                like.sentence() + ", in async mode",
+                                like.style(),
+                                like.kinds(),
+                                Durability.ASYNC,
+                                like.standbyClusters()));
+            }
+        }
     }
 
     private static void addSync(Map<String, Profile> all) {

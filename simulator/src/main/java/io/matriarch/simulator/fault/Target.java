@@ -15,5 +15,7 @@ public enum Target {
     /** Every node in the zone of {@link #LEADER}; only that one in a plan without zones. */
     LEADER_ZONE,
     /** Every node in the zone of the best standby outside the leader's; {@link #CANDIDATE} in a plan without zones. */
-    OTHER_ZONE
+    OTHER_ZONE,
+    /** Every node but {@link #LEADER}. */
+    STANDBYS
 }

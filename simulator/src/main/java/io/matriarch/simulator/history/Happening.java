@@ -152,6 +152,9 @@ public sealed interface Happening {
     /** The watchdog process was told to rest beside a running primary, or has a deadline again. */
     record DeadlineWaived(InstanceId instance, boolean waived) implements Happening {}
 
+    /** Commits are released of which the oldest has waited for standbys for seconds. */
+    record CommitHeld(InstanceId instance, Duration waited) implements Happening {}
+
     // etcd, as it is committed
 
     record KeyTaken(String holder, Epoch epoch, long revision) implements Happening {}

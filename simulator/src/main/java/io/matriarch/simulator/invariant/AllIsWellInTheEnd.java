@@ -3,6 +3,7 @@ package io.matriarch.simulator.invariant;
 import io.matriarch.agent.Pledge;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
@@ -12,11 +13,13 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultArea;
 import io.matriarch.simulator.fault.internal.OperatorCommand;
+import io.matriarch.simulator.history.Bounds;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
 import io.matriarch.simulator.invariant.internal.scene.Declared;
 import io.matriarch.simulator.invariant.internal.scene.DeclaredZones;
 import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Terms;
 import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +56,8 @@ final class AllIsWellInTheEnd implements Checker {
     /** TCP sends again what was lost, at intervals that double up to this. */
     private static final long LATEST_WORD_NANOS = Duration.ofSeconds(60).toNanos();
 
+    private static final long ADMISSION_NANOS = Duration.ofSeconds(65).toNanos();
+
     private static final double LEAST_REPORTS_A_SECOND = 0.6;
     private static final double MOST_REPORTS_A_SECOND = 3;
     private static final double MOST_ORDERS_A_SECOND = 0.15;
@@ -60,6 +65,7 @@ final class AllIsWellInTheEnd implements Checker {
     private final Scene scene;
     private final Verdicts verdicts;
     private final Set<InstanceId> streaming = new TreeSet<>();
+    private final Set<InstanceId> wereSynchronous = new TreeSet<>();
     private final SortedMap<InstanceId, Integer> reports = new TreeMap<>();
     private final SortedMap<InstanceId, Pledge> pledged = new TreeMap<>();
     private final SortedMap<InstanceId, Long> slotsSeenTo = new TreeMap<>();
@@ -81,6 +87,9 @@ final class AllIsWellInTheEnd implements Checker {
     public void on(long atNanos, Happening happening) {
         if (happening instanceof Happening.Heard(var _, var report)) {
             reports.merge(report.instance(), 1, Integer::sum);
+            if (awaitsAdmission(atNanos, report)) {
+                stir(atNanos);
+            }
             return;
         }
         if (happening instanceof Happening.Told) {
@@ -100,16 +109,28 @@ final class AllIsWellInTheEnd implements Checker {
                     "unexpected activity after the cluster had been healthy and idle for %d s: %s"
                             .formatted((atNanos - lastStirNanos) / 1_000_000_000, happening));
         }
-        lastStirNanos = atNanos;
-        reports.clear();
-        orders = 0;
+        stir(atNanos);
         if (happening instanceof Happening.StreamingBegan began) {
             streaming.add(began.instance());
         } else if (happening instanceof Happening.StreamingEnded ended) {
             streaming.remove(ended.instance());
         } else if (happening instanceof Happening.StandbysRecorded recorded) {
             record = recorded.record();
+            wereSynchronous.addAll(record.current().standbys());
         }
+    }
+
+    private void stir(long atNanos) {
+        lastStirNanos = atNanos;
+        reports.clear();
+        orders = 0;
+    }
+
+    /** A standby that was dropped several times has to keep up for a minute. */
+    private boolean awaitsAdmission(long atNanos, AgentReport report) {
+        return report.lagging().isPresent()
+                && wereSynchronous.stream().anyMatch(report::showsLagOf)
+                && atNanos - scene.troubles().lastStirNanos() < ADMISSION_NANOS;
     }
 
     /**
@@ -171,7 +192,7 @@ final class AllIsWellInTheEnd implements Checker {
                     .forEach(id -> complaints.add(
                             "%s still keeps the old data directory that its clone replaced".formatted(id)));
             state.instances().keySet().forEach(id -> ofTheSlots(id, state, truth, complaints));
-            ofThePace((atNanos - lastStirNanos) / 1e9, complaints);
+            ofThePace((atNanos - lastStirNanos) / 1e9, state, complaints);
             complaints.forEach(what -> verdicts.violated(
                     Invariant.CONVERGES_AFTER_HEALING, atNanos, "long after the cluster became healthy, " + what));
         }
@@ -192,9 +213,12 @@ final class AllIsWellInTheEnd implements Checker {
         }
     }
 
-    private void ofThePace(double seconds, List<String> complaints) {
+    private void ofThePace(double seconds, ClusterState state, List<String> complaints) {
+        // A standby reports twice within the silence after which it is suspected, and that grows with pg_rto.
+        var silence = Terms.of(Bounds.of(state.settings())).silence().toMillis() / 1e3;
+        var least = Math.min(LEAST_REPORTS_A_SECOND, 1.8 / silence);
         reports.forEach((instance, times) -> {
-            if (times < LEAST_REPORTS_A_SECOND * seconds - 1 || times > MOST_REPORTS_A_SECOND * seconds + 1) {
+            if (times < least * seconds - 1 || times > MOST_REPORTS_A_SECOND * seconds + 1) {
                 complaints.add("%s sent %d reports in %.0f s".formatted(instance, times, seconds));
             }
         });

@@ -59,6 +59,7 @@ import io.matriarch.simulator.invariant.internal.sync.CommitsReachAnotherZone;
 import io.matriarch.simulator.invariant.internal.sync.DebtsAreInherited;
 import io.matriarch.simulator.invariant.internal.sync.PledgedTakeNothing;
 import io.matriarch.simulator.invariant.internal.sync.StandbySetsAreLeftBehind;
+import io.matriarch.simulator.invariant.internal.sync.StandbysHoldNoCommits;
 import io.matriarch.simulator.invariant.internal.sync.WhatIsAcknowledgedIsHeld;
 import io.matriarch.simulator.invariant.internal.wal.CopiesAreTheLastResort;
 import io.matriarch.simulator.invariant.internal.wal.DataIsNeverDeletedUnreplaced;
@@ -217,6 +218,7 @@ public final class Checkers implements History.Listener {
                 new RoomIsSought(scene, verdicts),
                 new OrdersAreCarriedOut(scene, verdicts),
                 new StandbySetsAreLeftBehind(scene, verdicts),
+                new StandbysHoldNoCommits(scene, verdicts),
                 new DebtsAreInherited(verdicts),
                 new KeysAreGivenBack(scene, verdicts, bounds.rto()),
                 new SufferingIsTold(scene, verdicts, bounds.rto()),

@@ -37,7 +37,7 @@ public enum Exemption {
             Kind.DESIGN_LIMIT,
             "an aborted adoption or a major upgrade lost its primary before the new synchronous set was in force"),
     NO_SECOND_COPY(Kind.DESIGN_LIMIT, "quorum mode had one member left besides the fallback"),
-    HANDS_OFF(Kind.DESIGN_LIMIT, "the synchronous set does not change during pause --hands-off"),
+    HANDS_OFF(Kind.DESIGN_LIMIT, "a strict cluster's synchronous set does not change during pause --hands-off"),
     STANDBY_LOST_IN_RELEASE(Kind.DESIGN_LIMIT, "the synchronous set does not change during a release"),
     OFFLINE_WITHOUT_ORCHESTRATOR(Kind.DESIGN_LIMIT, "a major upgrade had the cluster offline, and no orchestrator ran"),
     ORCHESTRATOR_RETURNED(Kind.KNOWN_BUG, "an orchestrator returned during the outage and began its timeouts again");

@@ -7,6 +7,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** What a user would write: the inventory of the cluster, and the orchestrator's configuration. */
@@ -33,7 +34,7 @@ final class LabFiles {
                         pg_cluster: %1$s
                         pg_rto: %3$s
                         pg_rpo: %4$d
-                        pg_parameters: { shared_buffers: 64MB, max_connections: 60 }
+                %6$s        pg_parameters: { shared_buffers: 64MB, max_connections: 60 }
                         pgbackrest_enabled: false
                         pg_users: [ { name: %5$s, password: %5$s } ]
                         pg_databases: [ { name: %5$s, owner: %5$s } ]
@@ -42,7 +43,10 @@ final class LabFiles {
                         hosts.stream().map(LabFiles::host).collect(Collectors.joining()),
                         seconds(settings.rto()),
                         settings.rpoBytes(),
-                        CLIENTS);
+                        CLIENTS,
+                        settings.named().orElseGet(TreeMap::new).entrySet().stream()
+                                .map(setting -> "        %s: %s\n".formatted(setting.getKey(), setting.getValue()))
+                                .collect(Collectors.joining()));
     }
 
     private static String host(Host host) {

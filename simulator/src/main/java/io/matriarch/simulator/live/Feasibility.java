@@ -4,7 +4,6 @@ import io.matriarch.simulator.fault.FaultKind;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Profile;
-import io.matriarch.simulator.fault.internal.SyncLayout;
 import java.util.Optional;
 
 /** Which faults cannot be done to real processes, and why. */
@@ -14,7 +13,7 @@ public final class Feasibility {
 
     private static final String NO_ZONES = "the hosts of a live run have no zones";
 
-    private static final String DEFAULT_SYNC = "a live run has the default pg_sync_strict and pg_sync_node_count";
+    private static final String DEFAULT_SYNC = "a live run has one set of synchronous settings, and no sync_priority";
 
     private Feasibility() {}
 
@@ -37,7 +36,7 @@ public final class Feasibility {
         if (plan.zones().count() > 0) {
             return Optional.of(NO_ZONES);
         }
-        if (!plan.sync().equals(SyncLayout.DEFAULT)) {
+        if (plan.sync().preferred() > 0) {
             return Optional.of(DEFAULT_SYNC);
         }
         return plan.standbyCluster() ? Optional.of(NOBODY_OUTSIDE) : Optional.empty();
@@ -62,6 +61,7 @@ public final class Feasibility {
             case AGENT_BROKEN -> Optional.of("all hosts share this machine's Java");
             case LEADER_KEY_DELETED, LEADER_KEY_OVERWRITTEN, KEYS_DELETED ->
                 Optional.of("a live run does not modify keys in etcd");
+            case REPLICATION_SLOW -> Optional.of("a live run does not delay a standby's WAL");
             case WAL_SENDER_HUNG -> Optional.of("a live run cannot observe when a response is handled");
             case ORCHESTRATOR_CRASHED_AFTER_PERSIST -> Optional.of("a live run cannot observe that step");
             case TWO_ORCHESTRATORS -> Optional.of("a live run has only one orchestrator");

@@ -151,6 +151,7 @@ final class LiveInjection {
             case Fault.Reinit _ -> once(() -> operator.reinit(host.instance()));
             case Fault.AgentBroken _,
                     Fault.WalSenderHung _,
+                    Fault.ReplicationSlow _,
                     Fault.PowerLost _,
                     Fault.DataLost _,
                     Fault.OnStorage _,
@@ -238,6 +239,7 @@ final class LiveInjection {
             case CANDIDATE, DECIDER, OTHER_ZONE ->
                 List.of(toLead().orElseGet(() -> standbys().getFirst()));
             case STANDBY -> List.of(standbys().getLast());
+            case STANDBYS -> standbys();
             case ALL -> lab.hosts();
         };
     }

@@ -18,6 +18,7 @@ final class KnownMutants {
                         HasteMutants.all(),
                         RepairMutants.all(),
                         QuorumMutants.all(),
+                        StandbyLagMutants.all(),
                         FailsafeMutants.all(),
                         DeciderMutants.all(),
                         OperationMutants.all(),

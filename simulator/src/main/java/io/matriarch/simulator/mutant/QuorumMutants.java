@@ -104,6 +104,12 @@ final class QuorumMutants {
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn("agent.Acknowledgements#haveAllHeard", TRUE)),
                 mutant(
+                        "stale-senders-never-matter",
+                        "WAL senders that have not reloaded are ignored although more standbys have to acknowledge",
+                        aProcessKnowsTooLittle(),
+                        Invariant.LOSS_WITHIN_RPO,
+                        alwaysReturn("agent.Acknowledgements#needsMoreThanBefore", FALSE)),
+                mutant(
                         "barrier-before-the-last-has-heard",
                         "commits that a WAL sender released under a former synchronous standby set are not waited for",
                         aStaleWalSenderReleasesACommitAndExits(),

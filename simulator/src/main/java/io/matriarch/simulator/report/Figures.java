@@ -2,8 +2,10 @@ package io.matriarch.simulator.report;
 
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.fault.Profile;
+import io.matriarch.simulator.fault.internal.SyncLayout;
 import io.matriarch.simulator.report.Report.Figure;
 import io.matriarch.simulator.report.Report.Status;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,8 +54,10 @@ final class Figures {
 
     private void percentile(Distribution rto) {
         var quorum = settings.rpoBytes() == 0;
+        var isDefault = quorum && Profile.named(facts.profile()).durability() == Profile.Durability.AS_SET;
         var name = quorum ? "RTO p99, one fault, quorum mode" : "RTO p99, one fault, async mode";
-        var most = quorum ? QUORUM_P99_MS : ASYNC_P99_MS;
+        var delay = isDefault ? SyncLayout.withoutRpo(settings.rto()).failoverDelay() : Duration.ZERO;
+        var most = quorum ? QUORUM_P99_MS + delay.toMillis() : ASYNC_P99_MS;
         var target = "at most %s with the default pg_rto, unless the primary looks slow".formatted(Words.millis(most));
         if (!Profile.named(facts.profile()).isPromised()) {
             figures.add(new Figure(name, target, "this profile has concurrent faults", Status.NOT_MEASURED));

@@ -44,7 +44,7 @@ public final class CorpusRun {
         var failed = 0;
         try (var runner = laboratory.runners().get()) {
             for (var plan : plans) {
-                var settings = setup.settings().of(plan);
+                var settings = setup.set().of(plan);
                 var result = runner.run(settings, plan.plan(), plan.seed().orElse(1), Precision.MOMENTS);
                 tally.add(result);
                 var violations = result.violations();

@@ -16,11 +16,18 @@ import java.util.stream.Stream;
 public final class Gate {
 
     private static final List<Part> PARTS = List.of(
-            new Part("single-fault", new Seeds(1, 1_100)),
-            new Part("swarm", new Seeds(1, 1_100)),
-            new Part("cascade", new Seeds(1, 400)),
-            new Part("moments", new Seeds(1, 600)),
-            new Part("standby-cluster", new Seeds(1, 200)),
+            new Part("standbys", new Seeds(1, 300)),
+            new Part("single-fault", new Seeds(1, 200)),
+            new Part("swarm", new Seeds(1, 100)),
+            new Part("cascade", new Seeds(1, 100)),
+            new Part("moments", new Seeds(1, 100)),
+            new Part("harm", new Seeds(1, 50)),
+            new Part("default-operations", new Seeds(401, 460)),
+            new Part("async-single-fault", new Seeds(1, 1_100)),
+            new Part("async-swarm", new Seeds(1, 1_100)),
+            new Part("async-cascade", new Seeds(1, 400)),
+            new Part("async-moments", new Seeds(1, 600)),
+            new Part("async-standby-cluster", new Seeds(1, 200)),
             new Part("quorum", new Seeds(1, 400)),
             new Part("quorum-swarm", new Seeds(1, 400)),
             new Part("quorum-cascade", new Seeds(1, 400)),
@@ -29,24 +36,24 @@ public final class Gate {
             new Part("sync-cascade", new Seeds(1, 40)),
             new Part("sync-moments", new Seeds(1, 40)),
             new Part("sync-no-orchestrator-cascade", new Seeds(1, 20)),
-            new Part("harm", new Seeds(1, 100)),
+            new Part("async-harm", new Seeds(1, 100)),
             new Part("quorum-harm", new Seeds(1, 100)),
             new Part("storage", new Seeds(1, 300)),
             new Part("async-storage", new Seeds(1, 100)),
             new Part("operations", new Seeds(1, 210)),
             new Part("async-operations", new Seeds(251, 340)),
             new Part("sync-operations", new Seeds(341, 400)),
-            new Part("sites", new Seeds(1, 12)),
+            new Part("async-sites", new Seeds(1, 12)),
             new Part("quorum-sites", new Seeds(41, 52)),
-            new Part("operator", new Seeds(1, 70)),
+            new Part("async-operator", new Seeds(1, 70)),
             new Part("quorum-operator", new Seeds(71, 120)));
     /** Stalls under a high write rate, and no failure. */
     private static final List<Part> BUSY =
-            List.of(new Part("busy", new Seeds(1, 40)), new Part("quorum-busy", new Seeds(1, 40)));
+            List.of(new Part("async-busy", new Seeds(1, 40)), new Part("quorum-busy", new Seeds(1, 40)));
 
     /** The agents decide. These trials take about three times as long. */
     private static final List<Part> UNATTENDED = Stream.of("no-orchestrator", "no-orchestrator-cascade", "hand-over")
-            .flatMap(profile -> Stream.of(profile, "quorum-" + profile))
+            .flatMap(profile -> Stream.of(profile, "async-" + profile, "quorum-" + profile))
             .map(profile -> new Part(profile, new Seeds(1, 50)))
             .toList();
 

@@ -85,8 +85,7 @@ public final class LiveRun {
         var profile = Feasibility.possible(setup.profile());
         var room = Timings.of(settings.cluster()).lease().ttl().plus(BEYOND_A_LEASE);
         var plans = LongStream.rangeClosed(seeds.first(), seeds.last())
-                .mapToObj(seed ->
-                        StoredPlan.of(seed, profile.draw(seed, settings.leastNodes(), settings.leastNodes(), room)))
+                .mapToObj(seed -> StoredPlan.of(seed, settings.draw(profile, seed, settings.leastNodes(), room)))
                 .toList();
         return run(
                 settings,
@@ -105,7 +104,7 @@ public final class LiveRun {
             return Outcome.USAGE;
         }
         return run(
-                setup.settings().of(plan),
+                setup.set().of(plan),
                 List.of(plan),
                 plan.plan().nodes(),
                 new Mode("--live --plan " + name, "--live --plan " + name.replace("%", "%%"), true),
@@ -165,7 +164,8 @@ public final class LiveRun {
             throws IOException {
         var failure = "";
         var interrupted = false;
-        try (var lab = Lab.build(net, settings.cluster(), nodes, time, this::tell)) {
+        try (var lab = Lab.build(
+                net, plans.getFirst().plan().sync().declaredIn(settings.cluster()), nodes, time, this::tell)) {
             var whole = carryOut(lab, settings, plans, mode.tells());
             if (!whole || tally.violated() > 0) {
                 console.say("the logs are kept in " + lab.keepLogs());

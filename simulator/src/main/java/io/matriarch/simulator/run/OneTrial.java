@@ -47,7 +47,7 @@ public final class OneTrial {
 
     /** Tells the trial of a plan. */
     public int replay(StoredPlan stored, Duration until) {
-        return tell(setup.settings().of(stored), stored.plan(), stored.seed().orElse(1), until);
+        return tell(setup.set().of(stored), stored.plan(), stored.seed().orElse(1), until);
     }
 
     private int tell(TrialSettings settings, FaultPlan plan, long seed, Duration until) {

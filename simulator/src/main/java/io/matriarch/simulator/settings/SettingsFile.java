@@ -28,8 +28,9 @@ public final class SettingsFile {
 
             # Maximum write outage of a failover in seconds, 9 to 3600.
             pg_rto = 30
-            # Maximum bytes of acknowledged WAL that a failover may lose; 0 means no data loss (quorum mode).
-            pg_rpo = 1048576
+            # Maximum bytes of acknowledged WAL that a failover may lose: above 0 is async mode, and 0 is strict quorum mode.
+            # Without it, commits wait for a standby while one keeps up, as in a cluster with default settings.
+            # pg_rpo = 1048576
 
             # Instances per cluster, 2 to 9; each trial picks a random number in this range.
             nodes { least = 3, most = 5 }

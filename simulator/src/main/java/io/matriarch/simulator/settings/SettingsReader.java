@@ -106,7 +106,7 @@ final class SettingsReader {
                         defaults.faultsUntil(),
                         workload)
                 .withBounds(rto, rpo);
-        return Optional.of(new OwnSettings(trial, profile));
+        return Optional.of(new OwnSettings(trial, given.hasPath("pg_rpo"), profile));
     }
 
     private Workload workload(Workload byDefault) {

@@ -104,6 +104,7 @@ final class Scope {
                     Fault.ReplicationBroken _,
                     Fault.WalRemoved _,
                     Fault.WalSenderHung _,
+                    Fault.ReplicationSlow _,
                     Fault.ReplayPaused _,
                     Fault.RewindFails _,
                     Fault.StepFails _,

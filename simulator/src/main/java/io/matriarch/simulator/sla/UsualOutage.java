@@ -74,7 +74,7 @@ public enum UsualOutage {
             case POSTMASTER_HUNG, CONNECTIONS_EXHAUSTED -> Optional.of(HANGING);
             case FSYNC_STALLED -> Optional.of(DISK_STALLED);
             case NODE_HALF_CUT_OFF -> Optional.of(HALF_ALIVE);
-            case CUT_FROM_CLIENTS, NETWORK_LOSSY, NETWORK_SLOW, LOGINS_BROKEN -> Optional.empty();
+            case CUT_FROM_CLIENTS, NETWORK_LOSSY, NETWORK_SLOW, REPLICATION_SLOW, LOGINS_BROKEN -> Optional.empty();
             case REPLICATION_BROKEN,
                     WAL_REMOVED,
                     WAL_SENDER_HUNG,

@@ -165,6 +165,7 @@ final class CarelessTrial {
             case ALL -> ranked;
             case LEADER, LEADER_ZONE -> List.of(ranked.getFirst());
             case CANDIDATE, DECIDER, OTHER_ZONE -> List.of(ranked.get(1));
+            case STANDBYS -> ranked.subList(1, ranked.size());
             case STANDBY -> List.of(ranked.getLast());
         };
     }

@@ -52,6 +52,7 @@ public final class Coverage implements History.Listener {
                     Happening.Routed _,
                     Happening.BecameWritable _,
                     Happening.DeadlineWaived _,
+                    Happening.CommitHeld _,
                     Happening.CeasedToBeWritable _,
                     Happening.ServerEnded _,
                     Happening.StreamingBegan _,

@@ -273,6 +273,8 @@ final class Injection {
                 yield Holds.all(List.of(() -> removeWalAfter(node), away));
             }
             case Fault.WalSenderHung _ -> toggle("sender for " + node.place(), postgres::hangSender);
+            case Fault.ReplicationSlow(var _, var seconds) ->
+                toggle("slow replication " + node.place(), slow -> postgres.delayReceivedWal(slow ? seconds : 0));
             case Fault.ReplayPaused _ -> toggle("replay " + node.place(), postgres::pauseReplay);
             case Fault.PromotedByHand _ -> once(postgres::promoteByHand);
             case Fault.StepFails _ -> toggle("steps " + node.place(), postgres.files()::failSteps);
@@ -423,6 +425,7 @@ final class Injection {
             case LEADER -> List.of(leader());
             case CANDIDATE -> List.of(toLead().orElseGet(() -> standbys().getFirst()));
             case STANDBY -> List.of(standbys().getLast());
+            case STANDBYS -> standbys();
             case ALL -> List.copyOf(world.all());
             case DECIDER ->
                 world.etcd

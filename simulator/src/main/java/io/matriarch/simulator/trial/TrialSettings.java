@@ -8,6 +8,7 @@ import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.fault.Workload;
+import io.matriarch.simulator.fault.internal.SyncLayout;
 import io.matriarch.simulator.history.Bounds;
 import java.time.Duration;
 import java.util.Comparator;
@@ -100,7 +101,8 @@ public record TrialSettings(
         var loaded = profile.style() == Profile.Style.STALLS ? withWorkload(workload.busy()) : this;
         return switch (profile.durability()) {
             case AS_SET -> loaded;
-            case QUORUM, DRAWN_QUORUM -> loaded.withBounds(bounds.rto(), 0);
+            case ASYNC -> bounds.isQuorum() ? loaded.withBounds(bounds.rto(), Bounds.USUAL.rpoBytes()) : loaded;
+            case DEFAULT, QUORUM, DRAWN_QUORUM -> loaded.withBounds(bounds.rto(), 0);
         };
     }
 
@@ -145,7 +147,14 @@ public record TrialSettings(
     /** The plan that {@code profile} draws for a seed. */
     public FaultPlan draw(Profile profile, long seed) {
         var room = room();
-        return profile.draw(
-                seed, leastNodes, mostNodes, room.compareTo(PlannedFault.LATEST) < 0 ? room : PlannedFault.LATEST);
+        return draw(profile, seed, mostNodes, room.compareTo(PlannedFault.LATEST) < 0 ? room : PlannedFault.LATEST);
+    }
+
+    /** The same with that limit on the instances, and that time for faults. */
+    public FaultPlan draw(Profile profile, long seed, int most, Duration room) {
+        var plan = profile.draw(seed, leastNodes, most, room);
+        return profile.durability() == Profile.Durability.DEFAULT
+                ? plan.with(SyncLayout.withoutRpo(bounds.rto()))
+                : plan;
     }
 }

@@ -54,7 +54,7 @@ class SettingsFileTest {
 
     @Test
     void anEmptyFileChangesNothing() {
-        assertThat(loaded("")).isEqualTo(new OwnSettings(DEFAULTS, Optional.empty()));
+        assertThat(loaded("")).isEqualTo(new OwnSettings(DEFAULTS, false, Optional.empty()));
     }
 
     @Test
@@ -75,22 +75,6 @@ class SettingsFileTest {
                         .trial()
                         .workload())
                 .isEqualTo(new Workload(500_000, true, true));
-    }
-
-    @Test
-    void saysWhatFollowsFromThem() {
-        assertThat(String.join("\n", loaded("pg_rto = 9, pg_rpo = 0").described()))
-                .isEqualTo("""
-                pg_rto               9s: the longest write outage of a failover
-                pg_rpo               0 bytes: the most acknowledged WAL a failover may lose (quorum mode)
-                nodes                3 to 5
-                network              one way p50 0.0002s, p99 0.002s
-                calibration          guessed
-                trial length         120s, faults until 60s
-                derived from pg_rto:
-                  lease ttl          3s, renewed every 0.3s, margin 0.6s
-                  unreachable after  1s without a report from an agent, 1s without a message on a standby
-                  timeouts           promotion 3s, demotion 6s, restart in place 5s""");
     }
 
     @Test

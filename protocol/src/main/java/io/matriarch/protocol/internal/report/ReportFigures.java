@@ -42,7 +42,8 @@ record ReportFigures(LongUnaryOperator replace) {
                 report.site().map(this::site),
                 report.clients(),
                 report.onlyMember(),
-                report.conditions());
+                report.conditions(),
+                report.lagging());
     }
 
     private PostgresReport server(PostgresReport server) {

@@ -33,7 +33,9 @@ public record SyncLayout(SyncPolicy policy, int preferred, Duration failoverDela
         var strict = nodes > 2 && random.nextInt(3) == 0;
         var count = strict || random.nextBoolean() ? Optional.of(1 + random.nextInt(nodes)) : Optional.<Integer>empty();
         return new SyncLayout(
-                new SyncPolicy(strict, count), count.isPresent() && random.nextBoolean() ? random.nextInt(nodes) : 0, Duration.ZERO);
+                new SyncPolicy(strict, count),
+                count.isPresent() && random.nextBoolean() ? random.nextInt(nodes) : 0,
+                Duration.ZERO);
     }
 
     /** {@code settings} with these. */

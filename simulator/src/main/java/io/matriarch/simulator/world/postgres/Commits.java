@@ -1,6 +1,8 @@
 package io.matriarch.simulator.world.postgres;
 
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.simulator.history.Happening;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,6 +13,9 @@ final class Commits {
 
     private static final long ALIGNMENT_BYTES = 8;
     private static final long WAL_BETWEEN_CHECKPOINTS = 512L << 20;
+
+    /** A commit that has waited this long for standbys is noted. */
+    private static final long HELD_NANOS = 2_000_000_000L;
 
     private final Server server;
     private final ArrayDeque<Commit> unflushed = new ArrayDeque<>();
@@ -30,7 +35,7 @@ final class Commits {
     }
 
     /** {@code counted}: it waits for standbys where the rule says so. */
-    private record Commit(long end, boolean counted, Consumer<WriteAnswer> answer) {}
+    private record Commit(long end, boolean counted, long sinceNanos, Consumer<WriteAnswer> answer) {}
 
     private record Waiting(int bytes, boolean counted, Consumer<WriteAnswer> answer) {}
 
@@ -41,13 +46,13 @@ final class Commits {
     /** A write that wants to be committed. */
     void write(int bytes, boolean counted, Consumer<WriteAnswer> answer) {
         server.foresight.makeWay();
-        unflushed.add(new Commit(insertCommit(server.data(), bytes), counted, answer));
+        unflushed.add(new Commit(insertCommit(server.data(), bytes), counted, server.machine.now(), answer));
         flush();
     }
 
     /** A commit that was foreseen and is in WAL already. */
     void resume(long end, Consumer<WriteAnswer> answer) {
-        unflushed.add(new Commit(end, true, answer));
+        unflushed.add(new Commit(end, true, server.machine.now(), answer));
     }
 
     /** The flush that was foreseen. */
@@ -223,7 +228,17 @@ final class Commits {
         }
     }
 
+    private void noteLongestWait() {
+        var waited = server.machine.now() - unreplicated.getFirst().sinceNanos();
+        if (waited > HELD_NANOS) {
+            server.machine.history.note(new Happening.CommitHeld(server.machine.self, Duration.ofNanos(waited)));
+        }
+    }
+
     private void release(long upTo) {
+        if (unreplicated.getFirst().end() <= upTo) {
+            noteLongestWait();
+        }
         while (!unreplicated.isEmpty() && unreplicated.peek().end() <= upTo) {
             var commit = unreplicated.poll();
             commit.answer().accept(committed(commit));

@@ -515,6 +515,11 @@ public final class VirtualPostgres {
         server.receiver.hangSender(on);
     }
 
+    /** As a standby it flushes what it receives so much later. */
+    public void delayReceivedWal(double seconds) {
+        server.receiver.delayFlushes(Math.round(seconds * 1e9));
+    }
+
     public void pauseReplay(boolean on) {
         server.pauseReplay(on);
     }

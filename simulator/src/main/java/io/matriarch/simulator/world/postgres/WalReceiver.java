@@ -25,6 +25,7 @@ final class WalReceiver {
     private @Nullable WalStream stream;
     private boolean wanted;
     private @Nullable WalStream hung;
+    private long flushDelayNanos;
     private boolean broken;
     private int attempt;
     private boolean connecting;
@@ -94,6 +95,20 @@ final class WalReceiver {
                 retry();
             });
         }
+    }
+
+    void delayFlushes(long nanos) {
+        if (stream != null) {
+            stream.settle();
+        }
+        flushDelayNanos = nanos;
+        if (stream != null) {
+            stream.up.senders.flowsAgain();
+        }
+    }
+
+    long flushDelayNanos() {
+        return flushDelayNanos;
     }
 
     /** The sender that serves it now stops, or the one that was stopped goes on. */

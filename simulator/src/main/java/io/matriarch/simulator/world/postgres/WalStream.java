@@ -97,13 +97,22 @@ final class WalStream {
 
     /** What the standby has flushed at a moment not long ago, in bytes. */
     long flushedAt(long nanos) {
-        var value = frozen ? start : arrivedAt(nanos - flushNanos);
+        var value = frozen ? start : arrivedAt(nanos - flushNanos());
         if (nanos < seenAtNanos) {
             return Math.min(seen, value);
         }
         seenAtNanos = nanos;
         seen = Math.max(seen, value);
         return seen;
+    }
+
+    private long flushNanos() {
+        return flushNanos + down.receiver.flushDelayNanos();
+    }
+
+    /** What the standby has flushed and confirmed by now stays so when it becomes slow. */
+    void settle() {
+        start = Math.max(start, flushedAt(down.machine.now()));
     }
 
     private long arrivedAt(long nanos) {
@@ -177,7 +186,7 @@ final class WalStream {
     /** The standby's answer to what has just been flushed will come, if nothing intervenes. */
     void expectAcknowledgement(Runnable then) {
         if (isFlowing()) {
-            up.after(wakeNanos + transitNanos + flushNanos + backNanos, () -> {
+            up.after(wakeNanos + transitNanos + flushNanos() + backNanos, () -> {
                 if (isFlowing()) {
                     acked = Math.max(acked, confirmed());
                     then.run();
@@ -244,7 +253,7 @@ final class WalStream {
 
     private void dataMayFlow() {
         if (!frozen) {
-            var has = arrivedAt(down.machine.now() - flushNanos);
+            var has = arrivedAt(down.machine.now() - flushNanos());
             start = Math.max(start, has);
             redraw();
         } else if (thaw == null) {

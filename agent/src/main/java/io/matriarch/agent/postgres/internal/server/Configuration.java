@@ -234,6 +234,16 @@ public record Configuration(
                 .orElse(NOBODY);
     }
 
+    /** That postgresql.conf with another synchronous_standby_names. */
+    public static String withWaitsFor(String rendered, String waitsFor) {
+        return waitsForIn(rendered).equals(waitsFor)
+                ? rendered
+                : rendered.lines()
+                                .filter(line -> !line.startsWith(WAITS_FOR))
+                                .collect(Collectors.joining("\n", "", "\n"))
+                        + WAITS_FOR + Quoting.setting(waitsFor) + "\n";
+    }
+
     /** Whether synchronous_commit has to stay on, by the postgresql.conf that was rendered. An earlier release wrote no mark. */
     public static boolean isDurableIn(String rendered) {
         return rendered.lines().anyMatch(DURABLE_MARK::equals)

@@ -4,6 +4,7 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceJoined;
@@ -38,6 +39,9 @@ public final class ShortBreaksAreNoLoss implements Checker {
 
     /** What comes in while somebody decides is thought of next. */
     private static final long TAKEN_IN_NANOS = Duration.ofMillis(5).toNanos();
+
+    /** A standby that has been dropped several times counts as lagging for a minute. */
+    private static final long LAG_NANOS = Duration.ofSeconds(70).toNanos();
 
     private final Scene scene;
     private final Verdicts verdicts;
@@ -77,6 +81,7 @@ public final class ShortBreaksAreNoLoss implements Checker {
                 if (mayBeCounted(state.get(), gone)
                         && !Declared.isOutranked(
                                 state.get(), gone, chosen.standbys().standbys())
+                        && !hasFailedToKeepUp(atNanos, state.get(), gone)
                         && !yieldsToAnotherZone(state.get(), gone, chosen.standbys())) {
                     judge(atNanos, writer, state.get(), gone, "is removed from the synchronous standby set");
                 }
@@ -98,6 +103,21 @@ public final class ShortBreaksAreNoLoss implements Checker {
                     "%s is recorded as joined, but %s never reported it as streaming"
                             .formatted(joined, leader.instance()));
         }
+    }
+
+    /**
+     * Where the cluster is not strict, streaming is not enough: a standby also goes when a fault has made it lag, and a lost primary is
+     * not waited for by its successor.
+     */
+    private boolean hasFailedToKeepUp(long atNanos, ClusterState state, InstanceId standby) {
+        var primary = state.leader().orElseThrow().instance();
+        var faults = scene.troubles().felt(atNanos, LAG_NANOS);
+        var lags = scene.hearsay().orchestratorsOf("").stream()
+                .anyMatch(by -> !scene.hearsay()
+                        .whenSaid(by, primary, report -> report.showsLagOf(standby))
+                        .isEmpty());
+        var isLost = state.instance(standby).orElseThrow().membership() == Membership.LOST;
+        return Declared.toGoOnAlone(state.settings()) && !faults.isEmpty() && (lags || isLost);
     }
 
     /** One in the primary's zone is counted only until those of another zone are. */

@@ -24,6 +24,7 @@ public final class WaysToHosts {
                     Fault.ReplicationBroken _,
                     Fault.WalRemoved _,
                     Fault.WalSenderHung _,
+                    Fault.ReplicationSlow _,
                     Fault.ReplayPaused _,
                     Fault.RewindFails _,
                     Fault.StepFails _,

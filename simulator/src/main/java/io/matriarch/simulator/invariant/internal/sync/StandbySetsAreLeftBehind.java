@@ -91,7 +91,10 @@ public final class StandbySetsAreLeftBehind implements Checker {
                 || !record.epoch().equals(scene.keyEpoch())) {
             return;
         }
-        if (scene.journal().flatMap(ClusterState::handsOff).isPresent()) {
+        if (scene.journal()
+                .filter(state -> !Declared.toGoOnAlone(state.settings()))
+                .flatMap(ClusterState::handsOff)
+                .isPresent()) {
             verdicts.excused(Invariant.NO_OPERATION_STUCK, Exemption.HANDS_OFF.reason());
             return;
         }

@@ -1,0 +1,84 @@
+package io.matriarch.simulator.mutant;
+
+import static io.matriarch.simulator.mutant.Constants.FALSE;
+import static io.matriarch.simulator.mutant.Constants.TRUE;
+import static io.matriarch.simulator.mutant.Constants.ZERO;
+import static io.matriarch.simulator.mutant.Exposure.kept;
+import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
+import static io.matriarch.simulator.mutant.Mutation.callYields;
+
+import io.matriarch.simulator.invariant.Invariant;
+import java.util.List;
+
+/** Bugs in how the synchronous set of a cluster that is not strict follows its standbys (ADR 66). */
+final class StandbyLagMutants {
+    private static final int MOST_SEEDS = 10;
+    private static final String STANDBY = "agent.StandbyLag$Standby#";
+
+    private StandbyLagMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                mutant(
+                        "slow-standby-stays",
+                        "a standby that streams stays synchronous however far it is behind",
+                        "all-standbys-are-slow",
+                        Invariant.OUTAGE_WITHIN_RTO,
+                        alwaysReturn("cluster.StandbyChoice#lags", FALSE)),
+                mutant(
+                        "slow-standby-is-admitted",
+                        "a standby becomes synchronous again although it is still behind",
+                        "all-standbys-are-slow",
+                        Invariant.NO_FLAPPING,
+                        alwaysReturn(STANDBY + "mayBeAdmitted", TRUE)),
+                mutant(
+                        "only-the-heartbeat-shows-a-wait",
+                        "the primary goes on alone only after a timeout that grows with pg_rto",
+                        "standby-hangs-under-a-long-rto",
+                        Invariant.OUTAGE_WITHIN_RTO,
+                        alwaysReturn("agent.Acknowledgements#standbysHoldCommits", FALSE)),
+                mutant(
+                        "flapping-standby-is-admitted-at-once",
+                        "a standby is admitted as soon as it has caught up, however often it was dropped",
+                        "only-standby-flaps",
+                        Invariant.NO_FLAPPING,
+                        alwaysReturn("agent.StandbyLag#admitAfter", ZERO)),
+                mutant(
+                        "stalls-do-not-add-up",
+                        "a standby that catches up for a moment is forgiven all its lag",
+                        "only-standby-stutters",
+                        Invariant.NO_FLAPPING,
+                        alwaysReturn(STANDBY + "recovered", new Constant.Whole(1_000_000_000_000L))),
+                mutant(
+                        "dropped-standby-still-counts",
+                        "a former set stays in force until the WAL sender of a lost standby has timed out",
+                        "primary-lost-after-a-standby",
+                        Invariant.NO_OPERATION_STUCK,
+                        alwaysReturn("agent.Acknowledgements#needsMoreThanBefore", TRUE)),
+                mutant(
+                        "set-is-frozen-in-a-pause",
+                        "the synchronous set does not change during pause --hands-off",
+                        "standby-lost-in-a-hands-off-pause",
+                        Invariant.OUTAGE_WITHIN_RTO,
+                        alwaysReturn("agent.HandsOff#maintainsSet", FALSE)),
+                mutant(
+                        "paused-primary-waits-for-a-failover",
+                        "in a pause, commits wait for ever on a primary that reaches no standby",
+                        "standbys-cut-off-in-a-pause",
+                        Invariant.OUTAGE_WITHIN_RTO,
+                        callYields(
+                                "failover.LeaderCondition#whenAttached",
+                                "protocol.cluster.ClusterState#paused",
+                                FALSE)),
+                mutant(
+                        "no-decider-for-an-admission",
+                        "without an orchestrator, no agent decides that a standby is synchronous again",
+                        "standby-returns-unattended",
+                        Invariant.NO_OPERATION_STUCK,
+                        alwaysReturn("cluster.StandbyChoice#isDue", FALSE)));
+    }
+
+    private static Mutant mutant(String name, String wrong, String plan, Invariant expected, Mutation mutation) {
+        return new Mutant(name, Family.QUORUM, wrong, List.of(mutation), kept(plan), expected, MOST_SEEDS);
+    }
+}
