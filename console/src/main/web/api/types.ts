@@ -1146,6 +1146,7 @@ export interface ReplayedLeadershipChangeRevocation {
   recordedAt: number;
   failedAt: string;
   suspectedAt: string;
+  candidate?: InstanceId;
   startedAt: string;
 }
 

@@ -139,10 +139,7 @@ public final class ClusterDecider {
                             .isPresent() ->
                 new ClusterDecider(HostDecider.consenting(state, c.candidate().orElseThrow()), seen, now, ids)
                         .decide(c);
-            case ClusterCommand.Failover c ->
-                withInputs(
-                        new LeaderDecider(state, seen, now, ids).failover(c),
-                        new DecisionInputs.Request(false, c.candidate(), c.force()));
+            case ClusterCommand.Failover c -> failover(c);
             case ClusterCommand.Pause c -> Pausing.pause(state, c, now);
             case ClusterCommand.Resume c ->
                 state.paused()
@@ -167,6 +164,16 @@ public final class ClusterDecider {
             case ClusterCommand.Rotate c -> RotationProgress.start(state, seen, now, ids);
             case ClusterCommand.Abort c -> RunningOperations.abort(new DecisionContext(state, seen, now, ids), c);
         };
+    }
+
+    private Decision failover(ClusterCommand.Failover command) {
+        var decider = new LeaderDecider(state, seen, now, ids);
+        if (decider.prefersSwitchover(command)
+                && admit(new ClusterCommand.Switchover(command.candidate())) instanceof Decision.Accepted switchover) {
+            return switchover;
+        }
+        return withInputs(
+                decider.failover(command), new DecisionInputs.Request(false, command.candidate(), command.force()));
     }
 
     private Decision withInputs(Decision decision, DecisionInputs.Request request) {

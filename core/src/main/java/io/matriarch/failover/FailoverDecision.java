@@ -49,9 +49,13 @@ public final class FailoverDecision {
         var reason = pledged.isEnded(change.standbys())
                 ? "%s has stopped, and the candidate has every commit that it acknowledged"
                 : "%s is fenced because enough synchronous standbys have detached, and the candidate has every acknowledged commit";
+        var passedOver = change.candidate()
+                .filter(named -> !named.equals(candidate))
+                .map("; %s was named, but may lack a commit or cannot be promoted"::formatted)
+                .orElse("");
         var choice = new Assessment.Promote(
                 candidate,
-                LeaderEvidence.withCause(reason.formatted(change.from()), seen.node(change.from())),
+                LeaderEvidence.withCause(reason.formatted(change.from()), seen.node(change.from())) + passedOver,
                 pledged.evidence(now),
                 pledged.verdicts(candidate),
                 Optional.of(pledged.standbysOf(candidate)),

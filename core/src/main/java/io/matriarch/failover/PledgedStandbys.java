@@ -125,13 +125,14 @@ public final class PledgedStandbys {
     /**
      * Whether the choice is put off for a reachable standby that has not detached yet. Enough others may have, but with a zone policy that one
      * can be the preferred candidate, or the only synchronous standby of another zone for the next primary. It can also be the only one without damaged pages,
-     * or be needed for {@code pg_sync_node_count}.
+     * be needed for {@code pg_sync_node_count}, or have been named by an operator.
      */
     public boolean awaitsOthers(LeadershipChange.Revocation change, Instant now) {
         var hasDamaged = pledged.keySet().stream()
                 .anyMatch(id -> LastResorts.pageDamage(seen, id).isPresent()
                         || Standing.of(state, id).drawback().isPresent());
         return (hasDamaged
+                        || change.candidate().filter(id -> !pledged.containsKey(id)).isPresent()
                         || SyncPolicy.of(state.settings()).nodeCount().isPresent()
                         || !zones.policy().equals(ZonePolicy.NONE))
                 && !areAllThatAnswer()
@@ -143,9 +144,15 @@ public final class PledgedStandbys {
         var complete = complete(standbys);
         // One of the preferred zone need not be synchronous, and then only the count of detached standbys can qualify
         // it.
-        return complete.filter(id -> zones.policy().preferred().isEmpty() || zones.isPreferred(id))
+        return complete.filter(id -> isNamed(id) || zones.policy().preferred().isEmpty() || zones.isPreferred(id))
                 .or(() -> mostAdvanced(standbys).filter(id -> complete.isEmpty() || zones.isPreferred(id)))
                 .or(() -> complete);
+    }
+
+    /** An operator's choice decides only between standbys with the same WAL. */
+    private boolean isNamed(InstanceId id) {
+        return state.change().orElse(null) instanceof LeadershipChange.Revocation change
+                && change.candidate().equals(Optional.of(id));
     }
 
     /**
@@ -183,6 +190,7 @@ public final class PledgedStandbys {
                         .anyMatch(set -> set.standbys().contains(id)))
                 .filter(id -> seen.node(id).isRunningStandby() && objection(id).isEmpty())
                 .min(Comparator.comparingInt((InstanceId id) -> lastResorts.indexOf(id))
+                        .thenComparing(id -> !isNamed(id))
                         .thenComparing(id -> seen.node(id).backlog())
                         .thenComparing(id -> !zones.isPreferred(id))
                         .thenComparing(id -> -priority(id)));
@@ -218,6 +226,7 @@ public final class PledgedStandbys {
     private Optional<InstanceId> bestOf(Map<InstanceId, Position> eligible, StandbyRecord standbys) {
         var best = eligible.entrySet().stream()
                 .max(Map.Entry.<InstanceId, Position>comparingByValue()
+                        .thenComparing(entry -> isNamed(entry.getKey()))
                         .thenComparing(entry -> -seen.node(entry.getKey()).backlog())
                         .thenComparing(entry -> zones.isPreferred(entry.getKey()))
                         .thenComparing(entry -> priority(entry.getKey()))

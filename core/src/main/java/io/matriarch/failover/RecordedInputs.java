@@ -99,12 +99,16 @@ public final class RecordedInputs {
         var named = new TreeMap<String, String>();
         inputs.failoverDelay()
                 .ifPresent(delay -> named.put(NamedSetting.FAILOVER_DELAY.key(), delay.toSeconds() + "s"));
+        // Strictness is not recorded. It decides only whether a failover may name its candidate without force.
+        var strict = inputs.request()
+                .filter(request -> !request.switchover() && request.candidate().isPresent())
+                .isEmpty();
         return new ClusterState(
                 inputs.leader().instance().cluster(),
                 Lifecycle.MANAGED,
                 inputs.zones()
                         .orElse(ZonePolicy.NONE)
-                        .declaredIn(new SyncPolicy(true, inputs.syncNodeCount())
+                        .declaredIn(new SyncPolicy(strict, inputs.syncNodeCount())
                                 .declaredIn(ClusterSettings.defaults()
                                         .withBounds(inputs.rto(), inputs.rpoBytes())
                                         .withNamed(named))),

@@ -119,7 +119,7 @@ public final class UpgradingAgents {
     /** One decision a round, so that a test can stop at every one. */
     private void round() {
         scene.after(Duration.ofSeconds(2));
-        for (var seq : List.of(1, 2, 3)) {
+        for (var seq : List.copyOf(data.keySet())) {
             if (!gone.contains(seq)) {
                 follow(seq, Assignments.of(scene.state(), instance(seq)).orElseThrow());
                 answer(seq);

@@ -273,7 +273,12 @@ public final class HandoverSteps implements HandoverWork {
         if (kind == HandoverKind.TO_PATRONI) {
             copies.removeIf(saved(first(state)).dynamic().path("slots")::has);
         }
-        hosts.each(members(state), host -> hosts.run(host, "leave-alone"));
+        // Nothing is going to take a lost standby out of the synchronous set.
+        var endsQuorumMode = kind == HandoverKind.TO_REPLICATION
+                && state.isQuorum()
+                && !SyncPolicy.of(state.settings()).strict();
+        var mode = endsQuorumMode ? List.of("async") : List.<String>of();
+        hosts.each(members(state), host -> hosts.remote().run(host, "leave-alone", mode));
         if (hasPrimary(state)) {
             hosts.each(standbys(state), host -> hosts.remote().run(host, "drop-slots", copies));
         }

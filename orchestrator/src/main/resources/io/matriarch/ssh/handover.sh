@@ -323,7 +323,7 @@ start_if_stopped() {
 }
 
 # Takes out what only makes sense under an agent: no restart after a crash, and a standby that would wait for ever once promoted.
-leave_alone() {
+leave_alone() { # [async]
     # No agent would lift a refusal of writes.
     rm -f "$home/disk.conf" "$home/disk.json"
     for place in "$home/" "$data/../" "$data/pg_wal/../" "$data/pgsql_tmp." "$data/pg_wal/pgsql_tmp."; do
@@ -337,6 +337,7 @@ leave_alone() {
     if grep -qs '^matriarch\.parameters = ' "$data/postgresql.conf"; then
         sed -i -e '/^restart_after_crash = /d' -e '/ # while a disk fills$/d' -e '/^matriarch\.given_up = /d' -e "/given-up\.conf'\$/d" \
             -e '/^synchronous_standby_names = .*"nobody"/d' "$data/postgresql.conf" || exit 1
+        [ "${1:-}" != async ] || sed -i '/^synchronous_standby_names = /d' "$data/postgresql.conf" || exit 1
         find_server
         kill -HUP "$postmaster"
     fi
@@ -433,7 +434,7 @@ case $action in
     list-slots) log_in && echo "select 'slot ' || slot_name from pg_replication_slots where not temporary" | sql ;;
     saved-patroni) [ ! -e "$adopted/patroni.json" ] || { found=$(patroni saved) && printf 'patroni %s\n' "$found"; } ;;
     stop-agent) stop_agent "$@" ;;
-    leave-alone) leave_alone ;;
+    leave-alone) leave_alone "$@" ;;
     restore) restore ;;
     restore-primary) restore_primary "$@" ;;
     reset-patroni) patroni reset ;;

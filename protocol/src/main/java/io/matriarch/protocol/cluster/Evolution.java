@@ -195,6 +195,7 @@ final class Evolution {
                                 e.recordedAt(),
                                 e.failedAt(),
                                 e.suspectedAt(),
+                                e.candidate(),
                                 e.at()));
             case RevocationAbandoned e -> onRevocationAbandoned(state, e);
             case FailoverStarted e when isUnfinished(state, e.operation()) -> onFailoverStarted(finish(state), e);

@@ -60,6 +60,7 @@ public sealed interface LeadershipChange {
      * @param recordedAt the revision of etcd's store at which that was recorded
      * @param failedAt the last moment at which {@code from} was known to be well
      * @param suspectedAt when the suspicion began
+     * @param candidate the standby that an operator has named; it is promoted unless another has more WAL
      */
     record Revocation(
             OperationId operation,
@@ -69,6 +70,7 @@ public sealed interface LeadershipChange {
             long recordedAt,
             Instant failedAt,
             Instant suspectedAt,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<InstanceId> candidate,
             Instant startedAt)
             implements LeadershipChange {
         @Override

@@ -61,6 +61,11 @@ public record RevocationStarted(
                 at);
     }
 
+    /** The standby that an operator has named. */
+    public Optional<InstanceId> candidate() {
+        return inputs.flatMap(DecisionInputs::request).flatMap(DecisionInputs.Request::candidate);
+    }
+
     @Override
     public RevocationStarted decidedOn(DecisionInputs recorded) {
         return new RevocationStarted(

@@ -2,6 +2,7 @@ package io.matriarch.cluster.internal.command;
 
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.common.NeededStandbys;
 import io.matriarch.cluster.internal.journal.AdoptionProgress;
 import io.matriarch.cluster.internal.journal.EarlierData;
 import io.matriarch.failover.CandidateRanking;
@@ -21,6 +22,7 @@ import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.WalDamage;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -139,11 +141,10 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
     /** In quorum mode the most advanced of those that have pledged leads: who that is shows only then. */
     private Decision revocation(Leadership leader, ClusterCommand.Failover command) {
         var standbys = FailoverPolicy.revocable(state, leader, seen, now);
-        if (command.candidate().isPresent() || standbys.isEmpty()) {
-            return new Decision.Refused(new Refusal.NoCandidate(List.of(
-                    command.candidate().isPresent()
-                            ? "with pg_rpo 0 a failover always promotes the most advanced standby: leave out --candidate, and switch over afterwards, or add --force to accept a loss"
-                            : FailoverPolicy.pledgeArithmetic(state, leader, seen, now))));
+        var refusal = command.candidate().flatMap(candidate -> refusalOfCandidate(leader, candidate));
+        if (refusal.isPresent() || standbys.isEmpty()) {
+            return new Decision.Refused(refusal.orElseGet(() ->
+                    new Refusal.NoCandidate(List.of(FailoverPolicy.pledgeArithmetic(state, leader, seen, now)))));
         }
         var operation = ids.next();
         return new Decision.Accepted(
@@ -159,6 +160,41 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
                         state.suspicion().map(s -> s.since()).orElse(now),
                         evidenceOf(leader, command),
                         now)));
+    }
+
+    private Optional<Refusal> refusalOfCandidate(Leadership leader, InstanceId candidate) {
+        var advice = "leave out --candidate, and switch over afterwards, or add --force to accept a loss";
+        if (!NeededStandbys.areOptional(state)) {
+            return Optional.of(new Refusal.NoCandidate(
+                    List.of("with pg_rpo 0 a failover always promotes the most advanced standby: " + advice)));
+        }
+        var ranking = rank(leader, Long.MAX_VALUE, false);
+        if (!ranking.isEligible(candidate)) {
+            return Optional.of(noCandidate(ranking, Optional.of(candidate)));
+        }
+        var received = seen.node(candidate).position().orElse(Lsn.ZERO);
+        return ranking.verdicts().stream()
+                .filter(other -> other.received()
+                        .filter(position -> !received.isAtLeast(position))
+                        .isPresent())
+                .filter(other -> ranking.isEligible(other.instance()))
+                .findFirst()
+                .map(ahead -> new Refusal.NoCandidate(
+                        List.of("%s lacks WAL that %s has: %s".formatted(candidate, ahead.instance(), advice))));
+    }
+
+    /**
+     * Whether a switchover should be tried for that command. Where it is not strict, that is the way without a loss to a named standby, and
+     * away from a primary that commits alone.
+     */
+    public boolean prefersSwitchover(ClusterCommand.Failover command) {
+        return NeededStandbys.areOptional(state)
+                && !command.force()
+                && state.leader()
+                        .filter(leader -> command.candidate().isPresent()
+                                || FailoverPolicy.revocable(state, leader, seen, now)
+                                        .isEmpty())
+                        .isPresent();
     }
 
     private static String reasonOf(ClusterCommand.Failover command) {

@@ -1,17 +1,24 @@
 package io.matriarch.cluster.internal.common;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 
 /** Which standbys the commits of a cluster depend on. Plans, guards and the drain of a host all ask here. */
 public final class NeededStandbys {
+
+    /** A standby that returns has to keep up for a minute at most before it is synchronous again. */
+    public static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(75);
 
     private NeededStandbys() {}
 
@@ -23,12 +30,50 @@ public final class NeededStandbys {
         return state.standbysOf(Zones.of(state).synchronousFor(primary, able)).count(able) > 0;
     }
 
-    /** Whether commits would wait for as long as only {@code standbys} stream. */
-    public static boolean commitsWait(ClusterState state, InstanceId primary, List<InstanceId> standbys) {
+    /** Whether the primary waits for a standby, and may not go on without one. */
+    public static boolean areRequired(ClusterState state) {
         return state.isQuorum()
                 && SyncPolicy.of(state.settings()).strict()
-                && !state.standbys().isEmpty()
-                && !areEnough(state, primary, standbys);
+                && !state.standbys().isEmpty();
+    }
+
+    /** Whether commits wait for a standby only while there is one that keeps up. */
+    public static boolean areOptional(ClusterState state) {
+        return state.isQuorum() && !SyncPolicy.of(state.settings()).strict();
+    }
+
+    /** Whether commits would wait for as long as only {@code standbys} stream. */
+    public static boolean commitsWait(ClusterState state, InstanceId primary, List<InstanceId> standbys) {
+        return areRequired(state) && !areEnough(state, primary, standbys);
+    }
+
+    /**
+     * Whether an operation should let {@code streaming} standbys become synchronous before it stops another member. Otherwise commits would wait
+     * for that member, or no failover would be possible meanwhile. The wait ends {@link #ADMISSION_TIMEOUT} after {@code since}, because
+     * a standby that never keeps up must not fail the operation.
+     */
+    public static boolean awaitAdmission(DecisionContext context, List<InstanceId> streaming, Instant since) {
+        var state = context.state();
+        if (!areOptional(state) || context.hasLasted(since, ADMISSION_TIMEOUT)) {
+            return false;
+        }
+        var leader = state.leader().orElseThrow();
+        var expected = LostHosts.synchronousAmong(state, leader.instance(), streaming);
+        return !expected.isEmpty()
+                && context.seen()
+                        .standbysOf(leader.epoch())
+                        .map(StoredStandbys::record)
+                        .filter(record -> record.isSettled()
+                                && record.current().equals(state.standbys())
+                                && isAdmitted(state, expected))
+                        .isEmpty();
+    }
+
+    /** With {@code pg_sync_node_count}, a standby that ranks lower enters the set only when another leaves it. */
+    private static boolean isAdmitted(ClusterState state, StandbySet expected) {
+        return SyncPolicy.of(state.settings()).nodeCount().isPresent()
+                ? state.standbys().acknowledgements() >= expected.acknowledgements()
+                : state.standbys().standbys().containsAll(expected.standbys());
     }
 
     /** Whether commits go on now, and would wait without that standby. */

@@ -9,7 +9,6 @@ import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.host.Standing;
-import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,15 +35,23 @@ record HostNeed(DecisionContext context, InstanceState member) {
             primary = successor.get();
             standbys.remove(primary);
         }
-        if (state.isQuorum() && member.spec().mayAcknowledge() && !NeededStandbys.areEnough(state, primary, standbys)) {
-            return Optional.of("without %s, commits of %s would %s"
-                    .formatted(
-                            member.id(),
-                            state.name(),
-                            SyncPolicy.of(state.settings()).strict() ? "wait" : "have too few copies"));
+        var isLastSynchronous = state.isQuorum()
+                && member.spec().mayAcknowledge()
+                && !NeededStandbys.areEnough(state, primary, standbys);
+        if (isLastSynchronous && !NeededStandbys.areOptional(state)) {
+            return Optional.of("without %s, commits of %s would wait".formatted(member.id(), state.name()));
         }
+        var leavesNoSuccessor = isLastSynchronous || standbys.stream().noneMatch(this::isSound);
         return Optional.of("without %s, %s could not fail over".formatted(member.id(), state.name()))
-                .filter(_ -> member.spec().mayLead() && standbys.stream().noneMatch(this::isSound));
+                .filter(_ -> member.spec().mayLead() && leavesNoSuccessor);
+    }
+
+    /** Whether the primary is going to commit alone, because no standby can take its place in the synchronous set. */
+    boolean leavesPrimaryAlone() {
+        var state = context.state();
+        return NeededStandbys.areOptional(state)
+                && !NeededStandbys.areEnough(
+                        state, state.leader().orElseThrow().instance(), context.members(this::staysAndStreams));
     }
 
     /** Whether the primary may still wait for it, or a failover may need its WAL. */

@@ -176,8 +176,8 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
         if (successor().filter(other -> !isReady(other)).isPresent()) {
             return Optional.of("its successor does not stream");
         }
-        var staysSynchronous =
-                work.order().force() && context.state().standbys().standbys().contains(member.id());
+        var staysSynchronous = (work.order().force() || need.leavesPrimaryAlone())
+                && context.state().standbys().standbys().contains(member.id());
         return need.obstacle()
                 .filter(_ -> !work.order().force())
                 .or(() -> Optional.of("it has not left the synchronous set")

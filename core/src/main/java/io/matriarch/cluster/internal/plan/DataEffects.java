@@ -48,13 +48,18 @@ record DataEffects(Draft plan) {
 
     /** The most advanced standby is known only after they have detached. */
     void detach(RevocationStarted started) {
-        plan.step("detach the synchronous standbys from %s, and promote the most advanced one", started.from());
+        plan.step(
+                "detach the synchronous standbys from %s, and promote %s",
+                started.from(),
+                started.candidate()
+                        .map("%s, unless another then has more WAL"::formatted)
+                        .orElse("the most advanced one"));
         var candidates = plan.before.members(id -> NeededStandbys.runs(plan.before, id)
                 && Standing.of(plan.state(), id).asCandidate().mayLead());
-        candidates.stream()
+        var mostAdvanced = candidates.stream()
                 .max(Comparator.comparing(id ->
-                        plan.before.seen().node(id).position().map(Lsn::value).orElse(0L)))
-                .ifPresent(plan::promote);
+                        plan.before.seen().node(id).position().map(Lsn::value).orElse(0L)));
+        started.candidate().or(() -> mostAdvanced).ifPresent(plan::promote);
         lose(started.from(), candidates);
     }
 

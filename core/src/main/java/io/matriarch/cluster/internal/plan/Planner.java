@@ -20,6 +20,7 @@ import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.RolloutStarted;
 import io.matriarch.protocol.event.ScheduleCancelled;
+import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.defaults.DefaultParameters;
 import io.matriarch.protocol.internal.discard.Destruction;
@@ -168,7 +169,9 @@ public final class Planner {
             plan.clients("PostgreSQL keeps running, and nothing fails over meanwhile");
             switch (started.kind()) {
                 case TO_PATRONI -> plan.protection("failover is up to Patroni");
-                case TO_REPLICATION -> plan.protection("no automatic failover, and nothing restarts PostgreSQL");
+                case TO_REPLICATION ->
+                    plan.protection("no automatic failover, and nothing restarts PostgreSQL"
+                            + (NeededStandbys.areOptional(state) ? "; replication becomes asynchronous" : ""));
                 case FROM_PATRONI, FROM_REPLICATION -> {}
             }
         });
@@ -176,6 +179,9 @@ public final class Planner {
 
     /** With force it may also end an upgrade or an adoption. */
     private void failover() {
+        if (plan.events(SwitchoverStarted.class).findAny().isPresent()) {
+            members.switchover();
+        }
         plan.events(RevocationStarted.class).forEach(data::detach);
         plan.events(FailoverStarted.class).forEach(data::failover);
         data.rollback();

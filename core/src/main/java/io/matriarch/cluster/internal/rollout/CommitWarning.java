@@ -28,11 +28,16 @@ public final class CommitWarning {
             return Optional.empty();
         }
         var strict = SyncPolicy.of(before.settings()).strict();
+        if (event instanceof MajorUpgradeStarted started && !strict) {
+            return started.plan()
+                    .fallback()
+                    .filter(id -> before.standbys().without(id).isEmpty() && !hasSpare(before, id))
+                    .map("while %s is the fallback, commits have one copy and nothing fails over"::formatted);
+        }
         if (event instanceof MajorUpgradeStarted started) {
             return started.plan()
                     .fallback()
-                    .filter(id ->
-                            strict && before.standbys().without(id).standbys().size() == 1 && !hasSpare(before, id))
+                    .filter(id -> before.standbys().without(id).standbys().size() == 1 && !hasSpare(before, id))
                     .map(
                             "while %s is the fallback there is one synchronous standby: if it or the primary is lost, commits wait until you confirm or roll back"
                                     ::formatted);

@@ -3,6 +3,7 @@ package io.matriarch.cluster.internal.rollout;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.Streaming;
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.common.NeededStandbys;
 import io.matriarch.cluster.internal.common.OwnAccord;
 import io.matriarch.cluster.internal.common.StandbyCondition;
 import io.matriarch.cluster.internal.common.Versions;
@@ -201,9 +202,20 @@ public final class RolloutProgress {
                                 isOwedARestart(instance.id()) || mine.waits() || (leaderIsThrough && !isThrough(mine)))
                         .isPresent())
                 .findFirst()
-                .map(instance -> isEnoughWithout(instance.id())
-                        ? restart(instance.id())
-                        : await("too few other standbys are streaming to restart %s".formatted(instance.id())));
+                .map(instance -> restartStandby(instance.id()));
+    }
+
+    private List<ClusterEvent> restartStandby(InstanceId id) {
+        if (!isEnoughWithout(id)) {
+            return await("too few other standbys are streaming to restart %s".formatted(id));
+        }
+        return awaitsAdmissionBeside(id) ? List.of() : restart(id);
+    }
+
+    private boolean awaitsAdmissionBeside(InstanceId next) {
+        var context = new DecisionContext(state, seen, now, ids);
+        var others = context.members(id -> !id.equals(next) && Streaming.isConfirmed(state, seen, id));
+        return NeededStandbys.awaitAdmission(context, others, rollout.lastStepAt());
     }
 
     /** So that somebody could take over, and so that in quorum mode writes do not wait; the only standby has to go all the same. */
@@ -228,6 +240,9 @@ public final class RolloutProgress {
     private Optional<List<ClusterEvent>> leaderAtLast() {
         if (isDone(leader.instance())) {
             return Optional.empty();
+        }
+        if (awaitsAdmissionBeside(leader.instance())) {
+            return Optional.of(List.of());
         }
         var successors = instances()
                 .filter(instance -> !state.isLedBy(instance.id())

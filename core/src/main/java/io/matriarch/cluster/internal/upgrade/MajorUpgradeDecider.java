@@ -7,6 +7,7 @@ import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.cluster.internal.common.LostHosts;
+import io.matriarch.cluster.internal.common.NeededStandbys;
 import io.matriarch.cluster.internal.common.Relays;
 import io.matriarch.cluster.internal.common.StandbyCondition;
 import io.matriarch.failover.Observations;
@@ -20,7 +21,6 @@ import io.matriarch.protocol.event.MajorUpgradeStarted;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.host.Standing;
-import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
@@ -140,13 +140,10 @@ public final class MajorUpgradeDecider {
                 .ifPresent(id -> reasons.add(
                         "%s cannot be the fallback: that takes a standby that is eligible for promotion, is not delayed, and has no standby streaming from it"
                                 .formatted(id)));
-        if (state.isQuorum()
-                && !state.standbys().isEmpty()
+        if (NeededStandbys.areRequired(state)
                 && plan.fallback().filter(id -> !leavesAnAcknowledger(id)).isPresent()) {
-            reasons.add((SyncPolicy.of(state.settings()).strict()
-                            ? "with pg_rpo 0 writes need"
-                            : "with pg_rpo 0 an upgrade needs")
-                    + " a synchronous standby besides the fallback; add one, or upgrade with --no-fallback");
+            reasons.add(
+                    "with pg_rpo 0 writes need a synchronous standby besides the fallback; add one, or upgrade with --no-fallback");
         }
         return reasons;
     }

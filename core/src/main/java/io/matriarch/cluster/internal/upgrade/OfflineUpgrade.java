@@ -4,6 +4,7 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.cluster.internal.common.MemberNames;
+import io.matriarch.cluster.internal.common.NeededStandbys;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
@@ -150,7 +151,7 @@ final class OfflineUpgrade {
                 .toList();
         var acknowledgers =
                 state.standbys().standbys().stream().filter(linked::contains).toList();
-        if (!state.standbys().isEmpty() && acknowledgers.isEmpty()) {
+        if (NeededStandbys.areRequired(state) && acknowledgers.isEmpty()) {
             return abort(
                     "no synchronous standby could be upgraded, so no commit would be acknowledged" + linkFailures());
         }
@@ -203,9 +204,11 @@ final class OfflineUpgrade {
         return upgrade.result(id, step).flatMap(StepResult::failure).orElse("its agent has not answered");
     }
 
+    /** One write to the journal, so the primary never starts with a set that {@link #cannotAcknowledge} does not know. */
     List<ClusterEvent> withStandbys(MajorUpgradeAdvanced start, StandbySet standbys) {
+        var reason = "major upgrade" + (standbys.isEmpty() ? LostHosts.ONE_COPY : "");
         return state.isQuorum() && !standbys.equals(state.standbys())
-                ? List.of(start, new StandbySetChosen(start.epoch(), standbys, "major upgrade", now))
+                ? List.of(start, new StandbySetChosen(start.epoch(), standbys, reason, now))
                 : List.of(start);
     }
 
@@ -305,7 +308,9 @@ final class OfflineUpgrade {
         var areEnough = isGone(primary)
                 ? hasMatchingCandidate()
                 : !matching.isEmpty()
-                        && state.standbys().count(matching) >= state.standbys().acknowledgements();
+                        && (!NeededStandbys.areRequired(state)
+                                || state.standbys().count(matching)
+                                        >= state.standbys().acknowledgements());
         var names = MemberNames.names(differing);
         return areEnough
                 ? abort(why + "; " + names + " will be cloned, upgrade again after that", differing, true)
