@@ -77,6 +77,7 @@ final class OperationPlans {
     static Fault anyCommand(Draw draw) {
         var all = Stream.of(OperatorCommand.values())
                 .filter(command -> !JOBS.contains(command) && !command.needsTwoSites() && !command.isCareless())
+                .filter(command -> command != OperatorCommand.NAMED_FAILOVER)
                 .toList();
         return new Fault.Command(all.get(draw.index(all.size())));
     }

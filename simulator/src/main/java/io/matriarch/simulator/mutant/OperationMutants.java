@@ -30,6 +30,19 @@ final class OperationMutants {
                         Invariant.OUTAGE_WITHIN_RTO,
                         Mutation.alwaysReturn("cluster.internal.handover.HandoverRecovery#events", Constants.NO_ONE)),
                 mutant(
+                        "fallback-replaces-a-lone-primary",
+                        "an upgrade returns to the old version by itself although its primary has committed alone",
+                        "two-instances-upgrade-loses-its-primary",
+                        Invariant.LOSS_WITHIN_RPO,
+                        Mutation.alwaysReturn(
+                                "cluster.internal.upgrade.OfflineUpgrade#cannotAcknowledge", Constants.TRUE)),
+                mutant(
+                        "named-candidate-ignored",
+                        "a failover promotes another standby than the named one, which has as much WAL",
+                        "named-failover-in-a-pause",
+                        Invariant.THE_BEST_IS_PROMOTED,
+                        Mutation.alwaysReturn("failover.PledgedStandbys#isNamed", Constants.FALSE)),
+                mutant(
                         "task-without-a-deadline",
                         "a task waits for a lost host beyond its deadline",
                         "task-loses-its-host",

@@ -7,6 +7,7 @@ import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
@@ -162,7 +163,11 @@ final class Farewell {
     /** The most advanced standby would lead: whom an operator chooses may lack something. */
     private Optional<String> whoIsForcedLeads() {
         var chosen = heir();
-        return person.refused(new ClusterCommand.Failover(Optional.of(chosen.instance()), false))
+        var unforced = new ClusterCommand.Failover(Optional.of(chosen.instance()), false);
+        if (!SyncPolicy.of(person.declared()).strict()) {
+            return person.accepted(unforced).or(() -> leads(COPY, chosen));
+        }
+        return person.refused(unforced)
                 .or(() -> person.accepted(new ClusterCommand.Failover(Optional.of(chosen.instance()), true)))
                 .or(() -> leads(COPY, chosen));
     }

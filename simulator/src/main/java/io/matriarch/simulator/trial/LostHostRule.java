@@ -3,11 +3,14 @@ package io.matriarch.simulator.trial;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverEnded;
 import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.event.InstanceJoined;
+import io.matriarch.protocol.event.StandbySetChosen;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.simulator.fault.Fault;
@@ -33,6 +36,7 @@ final class LostHostRule implements History.Listener {
     private boolean hasRestored;
     private boolean hasAbortedAnAdoption;
     private boolean isSetChanging;
+    private boolean isAloneSinceUpgrade;
     private boolean lostNeededStandbyInRelease;
     private long releaseEndedNanos = Long.MAX_VALUE;
     private long helpedNanos = Long.MAX_VALUE;
@@ -73,6 +77,9 @@ final class LostHostRule implements History.Listener {
         } else if (happening instanceof Happening.StandbysRecorded recorded) {
             isSetChanging = !recorded.record().former().isEmpty();
             hasAbortedAnAdoption &= isSetChanging;
+            isAloneSinceUpgrade &= recorded.record().inForce().contains(StandbySet.NONE);
+        } else if (happening instanceof Happening.EventPersisted(var _, var _, var _, StandbySetChosen chosen)) {
+            isAloneSinceUpgrade |= chosen.standbys().isEmpty() && !isStrict() && MajorUpgrade.isOffline(world.state());
         } else if (happening instanceof Happening.BecameWritable became) {
             fallbackHasRun |= world.state()
                     .majorUpgrade()
@@ -144,10 +151,10 @@ final class LostHostRule implements History.Listener {
                                 .map(DataDirectory.Present::system)
                                 .equals(state.system()))
                 .count();
-        // In quorum mode the fallback has acknowledged nothing while the others are stopped.
+        // A fallback that needs an acknowledgement has committed nothing while the others are stopped.
         if (isPrimaryLost
                 && copies < (state.isQuorum() ? state.instances().size() - 1 : 1)
-                && (MajorUpgrade.isOffline(state) ? !state.isQuorum() : fallbackHasRun)) {
+                && (MajorUpgrade.isOffline(state) ? state.standbys().isEmpty() : fallbackHasRun)) {
             return Optional.of(Exemption.ONLY_COPY_LOST);
         }
         if (isPrimaryLost
@@ -169,13 +176,20 @@ final class LostHostRule implements History.Listener {
                                 .isPresent())) {
             return Optional.of(Exemption.NO_SYNCHRONOUS_SET);
         }
+        if (isPrimaryLost && isAloneSinceUpgrade) {
+            return Optional.of(Exemption.NO_SYNCHRONOUS_SET);
+        }
         var keepsFallback = state.majorUpgrade()
                 .filter(upgrade -> upgrade.phase().mayRollBack()
                         && upgrade.plan().fallback().filter(upgrade::holds).isPresent())
                 .isPresent();
         return Optional.of(Exemption.NO_SECOND_COPY)
-                .filter(_ -> state.isQuorum() && keepsFallback && copies == 1)
+                .filter(_ -> state.isQuorum() && isStrict() && keepsFallback && copies == 1)
                 .or(() -> exemptionAt(world.time.nowNanos()));
+    }
+
+    private boolean isStrict() {
+        return SyncPolicy.of(world.state().settings()).strict();
     }
 
     /** Why writes may still wait at that time, beyond {@link #limit}. */

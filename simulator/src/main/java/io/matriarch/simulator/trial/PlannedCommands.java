@@ -71,6 +71,7 @@ record PlannedCommands(World world) {
             case RELEASE -> new ClusterCommand.Release(true);
             case SWITCHOVER -> new ClusterCommand.Switchover(Optional.empty());
             case FAILOVER -> new ClusterCommand.Failover(Optional.empty(), false);
+            case NAMED_FAILOVER -> new ClusterCommand.Failover(Optional.of(standby), false);
             case PAUSE -> new ClusterCommand.Pause();
             case HANDS_OFF -> new ClusterCommand.Pause(Optional.of(true));
             case RESUME -> new ClusterCommand.Resume();

@@ -12,8 +12,10 @@ import io.matriarch.protocol.internal.host.HostOrder;
 import io.matriarch.protocol.internal.host.HostRequest;
 import io.matriarch.protocol.internal.host.HostWork.Phase;
 import io.matriarch.protocol.internal.host.Software;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
+import io.matriarch.simulator.fault.internal.SyncLayout;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.world.node.Node;
 import java.time.Duration;
@@ -29,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a sample of the losses; {@code -Dhosts.seed=N} runs all of them with that seed. */
 class HostMaintenanceTest {
@@ -43,6 +45,13 @@ class HostMaintenanceTest {
     @AutoClose
     private static final AkkaRuntime RUNTIME = AkkaRuntime.create();
 
+    enum Mode {
+        ASYNC,
+        STRICT,
+        /** What a cluster without {@code pg_rpo} gets. */
+        DEFAULT
+    }
+
     /** Seen from the host under maintenance. */
     enum Lost {
         PRIMARY,
@@ -53,9 +62,9 @@ class HostMaintenanceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void rebootsEveryHostWithOneSwitchoverInEachCluster(boolean quorum) {
-        passes("alone", quorum, fleet -> {
+    @EnumSource
+    void rebootsEveryHostWithOneSwitchoverInEachCluster(Mode mode) {
+        passes("alone", mode, fleet -> {
             var _ = new MaintenanceDoesNoHarm(fleet);
             assertThat(maintain(fleet, fleet.hosts(), PATCH).reboots).hasSize(6);
             fleet.clusters.forEach(world -> assertThat(fleet.operator(world).journal())
@@ -70,10 +79,13 @@ class HostMaintenanceTest {
         for (var i = 0; i < phases.size(); i++) {
             for (var lost : Lost.values()) {
                 if (SEED != 0 || lost == Lost.values()[i % 2]) {
-                    cases.add(Arguments.of(phases.get(i), lost, true));
+                    cases.add(Arguments.of(phases.get(i), lost, Mode.STRICT));
+                }
+                if (SEED != 0 || lost == Lost.values()[(i + 1) % 2]) {
+                    cases.add(Arguments.of(phases.get(i), lost, Mode.DEFAULT));
                 }
                 if (SEED != 0 || (i % 3 == 0 && lost == Lost.values()[4 - i / 3])) {
-                    cases.add(Arguments.of(phases.get(i), lost, false));
+                    cases.add(Arguments.of(phases.get(i), lost, Mode.ASYNC));
                 }
             }
         }
@@ -82,8 +94,8 @@ class HostMaintenanceTest {
 
     @ParameterizedTest
     @MethodSource("losses")
-    void survivesALossInEachPhase(Phase phase, Lost lost, boolean quorum) {
-        passes(phase + "-" + lost, quorum, fleet -> {
+    void survivesALossInEachPhase(Phase phase, Lost lost, Mode mode) {
+        passes(phase + "-" + lost, mode, fleet -> {
             var invariant = new MaintenanceDoesNoHarm(fleet);
             var subject =
                     phase == Phase.SWITCHING ? fleet.hosts().getFirst() : fleet.voters.get(fleet.random.nextInt(3));
@@ -135,7 +147,7 @@ class HostMaintenanceTest {
 
     @Test
     void aDrainedMemberStaysStoppedThroughAFailoverUntilItIsUndrained() {
-        passes("drain", true, fleet -> {
+        passes("drain", Mode.STRICT, fleet -> {
             var invariant = new MaintenanceDoesNoHarm(fleet);
             var drained = fleet.hosts().getFirst();
             var maintenance = maintain(fleet, List.of(drained), drain("drain", false));
@@ -151,7 +163,7 @@ class HostMaintenanceTest {
 
     @Test
     void aSecondDrainIsRefusedAndForcingItBreaksTheInvariant() {
-        trial(true, 1, fleet -> {
+        trial(Mode.STRICT, 1, fleet -> {
             var _ = new MaintenanceDoesNoHarm(fleet);
             var second = fleet.hosts().get(2);
             var maintenance = maintain(fleet, List.of(fleet.hosts().get(1)), drain("first", false));
@@ -172,7 +184,7 @@ class HostMaintenanceTest {
 
     @Test
     void aForcedRebootBesideALostVoterBreaksTheInvariant() {
-        trial(false, 1, fleet -> {
+        trial(Mode.ASYNC, 1, fleet -> {
             fleet.takeDown(fleet.voters.getLast());
             fleet.pass(Duration.ofSeconds(30));
             var _ = new MaintenanceDoesNoHarm(fleet);
@@ -188,9 +200,9 @@ class HostMaintenanceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true,true,false", "true,false,true", "false,true,true", "false,false,false"})
-    void passesOverAStandbyThatDiffers(boolean sortsDifferently, boolean withOrchestrator, boolean quorum) {
-        passes("differs-" + sortsDifferently + "-" + withOrchestrator, quorum, fleet -> {
+    @CsvSource({"true,true,ASYNC", "true,false,STRICT", "false,true,STRICT", "false,false,ASYNC"})
+    void passesOverAStandbyThatDiffers(boolean sortsDifferently, boolean withOrchestrator, Mode mode) {
+        passes("differs-" + sortsDifferently + "-" + withOrchestrator, mode, fleet -> {
             var hosts = fleet.hosts();
             fleet.differing.put(
                     hosts.get(1).instance(),
@@ -229,19 +241,22 @@ class HostMaintenanceTest {
         return maintenance;
     }
 
-    private static void passes(String name, boolean quorum, Consumer<SharedHosts> scenario) {
-        var title = name + "-" + quorum + "-" + SEED;
-        trial(quorum, title.hashCode(), fleet -> {
+    private static void passes(String name, Mode mode, Consumer<SharedHosts> scenario) {
+        var title = name + "-" + mode + "-" + SEED;
+        trial(mode, title.hashCode(), fleet -> {
             scenario.accept(fleet);
             fleet.end();
             assertThat(fleet.violations).as(title).isEmpty();
         });
     }
 
-    private static void trial(boolean quorum, long seed, Consumer<SharedHosts> scenario) {
+    private static void trial(Mode mode, long seed, Consumer<SharedHosts> scenario) {
         RUNTIME.begin(seed);
         try {
-            scenario.accept(new SharedHosts(RUNTIME, quorum, seed));
+            var sync = mode == Mode.DEFAULT
+                    ? SyncLayout.withoutRpo(ClusterSettings.defaults().rto())
+                    : SyncLayout.DEFAULT;
+            scenario.accept(new SharedHosts(RUNTIME, mode != Mode.ASYNC, sync, seed));
         } finally {
             RUNTIME.end();
         }

@@ -7,6 +7,8 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.MajorUpgradeEnded;
+import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.calibration.Calibration;
@@ -125,6 +127,20 @@ class OperationsTest {
                 .filteredOn(event ->
                         event instanceof InstanceTaskStarted task && task.kind().isBackup())
                 .hasSize(2);
+    }
+
+    @Test
+    void twoInstancesThatAreNotStrictAreUpgradedAndGetTheirSynchronousStandbyBack() {
+        var events = eventsOf("two-instances-upgrade");
+
+        assertThat(events)
+                .filteredOn(MajorUpgradeEnded.class::isInstance)
+                .extracting(event -> ((MajorUpgradeEnded) event).succeeded())
+                .containsExactly(true, true);
+        assertThat(events)
+                .filteredOn(StandbySetChosen.class::isInstance)
+                .extracting(event -> ((StandbySetChosen) event).standbys().acknowledgements())
+                .containsExactly(1, 0, 1);
     }
 
     private static List<ClusterEvent> eventsOf(String regression) {

@@ -15,6 +15,7 @@ import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.fault.Workload;
+import io.matriarch.simulator.fault.internal.SyncLayout;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Checkers;
@@ -64,12 +65,16 @@ final class SharedHosts {
     private @Nullable Runnable regainMajority;
 
     SharedHosts(AkkaRuntime runtime, boolean quorum, long seed) {
+        this(runtime, quorum, SyncLayout.DEFAULT, seed);
+    }
+
+    SharedHosts(AkkaRuntime runtime, boolean quorum, SyncLayout sync, long seed) {
         this.runtime = runtime;
         time = runtime.time();
         random = new Chance(seed).of("hosts");
         var usual = TrialSettings.defaults(Calibration.shipped()).withWorkload(Workload.REMOTE_ONLY);
         var settings = quorum ? usual.withBounds(usual.bounds().rto(), 0) : usual;
-        List.of("pg-a", "pg-b").forEach(name -> add(name, settings));
+        List.of("pg-a", "pg-b").forEach(name -> add(name, settings, sync));
         var shuffled = new ArrayList<>(hosts());
         Collections.shuffle(shuffled, random);
         voters = shuffled.subList(0, World.ETCD_MEMBERS);
@@ -78,10 +83,10 @@ final class SharedHosts {
         pass(Duration.ofSeconds(5));
     }
 
-    private void add(String name, TrialSettings settings) {
+    private void add(String name, TrialSettings settings, SyncLayout sync) {
         var number = clusters.size() + 1;
         var site = new World.Site(
-                TwoSites.spec(name, number, 3, settings.cluster()),
+                TwoSites.spec(name, number, 3, sync.declaredIn(settings.cluster())),
                 new Network(time, random, settings.calibration().network()),
                 _ -> Optional.empty(),
                 1_000L * number);

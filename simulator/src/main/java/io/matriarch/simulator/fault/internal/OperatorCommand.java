@@ -15,6 +15,8 @@ public enum OperatorCommand {
     RELEASE,
     SWITCHOVER,
     FAILOVER,
+    /** A failover that names a standby as its candidate. No profile draws it. */
+    NAMED_FAILOVER,
     PAUSE,
     HANDS_OFF,
     RESUME,

@@ -166,7 +166,7 @@ public final class TheMostAdvancedOfThePledgedLeads implements Checker {
                 .anyMatch(set -> set.standbys().contains(standby));
     }
 
-    /** Of those that have the same WAL one has room on its disk, or is declared to take over rather than others. */
+    /** Of those that have the same WAL one was named by an operator, has room on its disk, or is declared to take over rather than others. */
     private void judgePreference(
             long atNanos,
             String writer,
@@ -178,12 +178,16 @@ public final class TheMostAdvancedOfThePledgedLeads implements Checker {
                 || state.suspicion().filter(s -> !s.triedInVain().isEmpty()).isPresent()) {
             return;
         }
+        if (revocation.candidate().equals(Optional.of(started.to()))) {
+            return;
+        }
         for (var other : pledged.keySet()) {
             var spec = state.instance(other).map(InstanceState::spec).filter(Declared::toLead);
             if (spec.isPresent()
                     && isCounted(other, revocation)
                     && pledged.get(other).equals(pledged.get(started.to()))
-                    && isPreferred(writer, state, spec.get(), started.to())) {
+                    && (revocation.candidate().equals(Optional.of(other))
+                            || isPreferred(writer, state, spec.get(), started.to()))) {
                 violated(
                         atNanos,
                         "%s was chosen although %s has as much WAL and ranks higher".formatted(started.to(), other));
