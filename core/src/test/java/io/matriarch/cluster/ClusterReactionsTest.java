@@ -789,6 +789,7 @@ class ClusterReactionsTest {
                 armed.site(),
                 armed.clients(),
                 Optional.of(true),
+                Optional.empty(),
                 Optional.empty());
         var seen = scene.seen().with(instance(1), node -> node.reported(alone, scene.now()));
 
