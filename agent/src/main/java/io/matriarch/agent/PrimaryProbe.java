@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.protocol.agent.Assignment.Follow;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.Member;
@@ -44,9 +45,17 @@ record PrimaryProbe(Optional<Long> underWay, Optional<HostProbe> last, long notB
 
     static void ended(Turn turn, Input.Probed probed) {
         if (turn.probe.underWay().equals(Optional.of(probed.id()))) {
-            turn.probe = new PrimaryProbe(
-                    Optional.empty(), probed.result(), turn.in(turn.timings().probe()), turn.probe.site);
+            var next = awaitsReturn(turn, probed)
+                    ? turn.now
+                    : turn.in(turn.timings().probe());
+            turn.probe = new PrimaryProbe(Optional.empty(), probed.result(), next, turn.probe.site);
         }
+    }
+
+    /** A primary that returns within {@code pg_failover_delay} has to be seen before that ends, so these probes have no pause. */
+    private static boolean awaitsReturn(Turn turn, Input.Probed probed) {
+        return probed.result().map(HostProbe::result).equals(Optional.of(HostProbe.Result.NO_ANSWER))
+                && FailoverDelay.of(turn.config.settings()).isPositive();
     }
 
     /** {@code usual}, or less if a heartbeat of the primary is overdue before that. */

@@ -48,12 +48,36 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
         if (!isInForce()) {
             return false;
         }
-        var end = start().plus(delay());
         var back = primary().contact().since();
-        return now.isBefore(end)
+        return now.isBefore(start().plus(delay()))
+                || isCutOffForLessThanTheDelay()
                 || (hasReturned()
-                        && back.isBefore(end)
+                        && back.isBefore(start().plus(FailoverDelay.afterLastReport(state.settings())))
                         && now.isBefore(back.plus(timings.promotion().dividedBy(2))));
+    }
+
+    /**
+     * A host that answers nothing gets the whole delay from the latest moment at which it can have been cut off. So a shorter outage causes no
+     * failover, and its agent freezes it first (ADR 67).
+     */
+    private boolean isCutOffForLessThanTheDelay() {
+        var standbys = new SynchronousStandbys(state, leader, seen, timings, now);
+        if (primary().isAttached()
+                || !standbys.isProbedAs(HostProbe.Result.NO_ANSWER)
+                || standbys.isProbedAs(HostProbe.Result.ACCEPTED)) {
+            return false;
+        }
+        var earliest = now.minus(FailoverDelay.afterLastReport(state.settings()));
+        return primary().reportedAfter(earliest) || hasSentWalAfter(earliest.plus(FailoverDelay.REPORT_INTERVAL));
+    }
+
+    private boolean hasSentWalAfter(Instant moment) {
+        var address = state.instance(leader.instance()).orElseThrow().spec().address();
+        return state.instances().keySet().stream()
+                .map(seen::node)
+                .anyMatch(standby -> standby.reportedAt()
+                        .filter(at -> standby.hears(address, Duration.between(moment, at)))
+                        .isPresent());
     }
 
     /** Once a failover has taken a later epoch, the primary cannot simply go on. */

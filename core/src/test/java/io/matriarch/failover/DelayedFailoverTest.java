@@ -19,8 +19,8 @@ class DelayedFailoverTest {
     private static final String END = "0/3000000";
 
     @Test
-    void detachesTheStandbysWhenTheDelayHasPassed() {
-        var scene = cutOff(unreachableForTwoOfEightSeconds(), 5_999);
+    void detachesTheStandbysWhenAnOutageAsLongAsTheDelayWouldHaveBeenSeenToEnd() {
+        var scene = cutOff(unreachableForTwoOfEightSeconds(), 6_699);
         assertDelayed(scene);
 
         assertThat(cutOff(scene, 1).react().recorded())
@@ -34,7 +34,7 @@ class DelayedFailoverTest {
     void runsBesideTheLeaseInAsyncMode() {
         var scene =
                 cutOff(aCluster().withFailoverDelay(15).hostVanishes(1), 10_000).leaseRunsOut();
-        assertDelayed(cutOff(scene, 4_999));
+        assertDelayed(cutOff(scene, 5_899));
 
         assertThat(cutOff(scene, 1).react().recorded()).last().isInstanceOf(FailoverStarted.class);
     }

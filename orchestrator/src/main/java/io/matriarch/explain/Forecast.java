@@ -55,7 +55,7 @@ final class Forecast {
         var soonest = state.isQuorum()
                 ? timings.silence().multipliedBy(5).dividedBy(4)
                 : timings.lease().ttl();
-        return Collections.max(List.of(soonest, FailoverDelay.of(state.settings())));
+        return Collections.max(List.of(soonest, FailoverDelay.afterLastReport(state.settings())));
     }
 
     /** The last decision after the primary's host has vanished. */

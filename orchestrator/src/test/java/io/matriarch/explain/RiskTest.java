@@ -96,9 +96,9 @@ class RiskTest {
 
     @Test
     void theFailoverDelayRunsBesideTheFencing() {
-        assertThat(risk(aQuorumCluster().withFailoverDelay(8)).outageSeconds()).contains(8.3);
+        assertThat(risk(aQuorumCluster().withFailoverDelay(8)).outageSeconds()).contains(9.0);
         assertThat(risk(aCluster().withFailoverDelay(8)).outageSeconds()).contains(10.3);
-        assertThat(risk(aCluster().withFailoverDelay(20)).outageSeconds()).contains(20.3);
+        assertThat(risk(aCluster().withFailoverDelay(20)).outageSeconds()).contains(21.2);
         assertThat(codes(risk(aQuorumCluster().withFailoverDelay(20)))).isEmpty();
     }
 

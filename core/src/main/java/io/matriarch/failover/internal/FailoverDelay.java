@@ -12,12 +12,25 @@ public final class FailoverDelay {
     /** The code of that wait. */
     public static final String CODE = "failover-delay";
 
+    /** How often the agent of a primary reports. */
+    public static final Duration REPORT_INTERVAL = Duration.ofMillis(500);
+
     private FailoverDelay() {}
 
     public static Duration of(ClusterSettings settings) {
         return settings.declared(NamedSetting.FAILOVER_DELAY)
                 .flatMap(NamedSetting.FAILOVER_DELAY.parser())
                 .orElse(Duration.ZERO);
+    }
+
+    /** How long a host that answers nothing is waited for after its last report, so that an outage within the delay causes no failover. */
+    public static Duration afterLastReport(ClusterSettings settings) {
+        var delay = of(settings);
+        // A standby tries three handshakes in each probe, and has to report the one that is answered.
+        return delay.isZero()
+                ? delay
+                : delay.plus(REPORT_INTERVAL)
+                        .plusMillis(Timings.of(settings).probe().toMillis() * 2 / 5);
     }
 
     /** The rule that {@code delay} breaks if it leaves no time for a promotion within {@code rto}. */
