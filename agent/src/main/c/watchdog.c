@@ -67,7 +67,14 @@ struct scan {
     bool postgres_runs;
 };
 
+/* The end of an early freeze, which may have passed. That freeze ends by itself, and never in a kill. */
+struct early_freeze {
+    bool ordered;
+    int64_t until;
+};
+
 static struct vigil vigil;
+static struct early_freeze early;
 static struct agent agents[MOST_AGENTS];
 static uint64_t connections;
 static uint64_t last_obeyed;
@@ -218,6 +225,15 @@ static int64_t continue_freezing(struct scan scan) {
     return is_first ? BETWEEN_KILLS : WHILE_FROZEN;
 }
 
+/* The same before the deadline, which it must not sleep through. */
+static int64_t continue_freezing_early(void) {
+    struct scan scan = scan_server(0);
+    int64_t next = scan.postmaster == 0 ? WHILE_FROZEN : continue_freezing(scan);
+    stopped_scans = 0;
+    int64_t left = vigil.guards ? -since(vigil.deadline) : next;
+    return left < 0 ? 0 : left < next ? left : next;
+}
+
 /* Returns whether every process was reached. */
 static bool thaw(void) {
     stopped_scans = 0;
@@ -234,6 +250,9 @@ static int64_t enforce_deadline(void) {
         return continue_killing();
     }
     if (!vigil.guards || since(vigil.deadline) < 0) {
+        if (early.ordered && since(early.until) < 0) {
+            return continue_freezing_early();
+        }
         if (!thaw()) {
             return BETWEEN_KILLS;
         }
@@ -276,6 +295,18 @@ static bool parse_vigil(const char *text, struct vigil *parsed) {
     return rest != NULL && *rest == '\0';
 }
 
+/* Cuts " frozen UNTIL" off the order, if it has that. */
+static bool parse_early_freeze(char *order, struct early_freeze *parsed) {
+    char *found = strstr(order, " frozen ");
+    *parsed = (struct early_freeze){.ordered = found != NULL};
+    if (found == NULL) {
+        return true;
+    }
+    *found = '\0';
+    const char *rest = parse_number(found + strlen(" frozen "), &parsed->until);
+    return rest != NULL && *rest == '\0';
+}
+
 /* Never waits: an agent whose socket is full is disconnected. */
 static bool send_vigil(const struct agent *agent, const char *prefix, int64_t number) {
     char line[LONGEST_LINE];
@@ -290,15 +321,22 @@ static bool send_vigil(const struct agent *agent, const char *prefix, int64_t nu
 }
 
 /* Once a later agent has given an order, what an earlier one has left in its socket is outdated. */
-static bool obey(const struct agent *agent, const char *order) {
+static bool obey(const struct agent *agent, char *order) {
     int64_t number = 0;
     struct vigil next;
+    struct early_freeze next_early;
+    if (!parse_early_freeze(order, &next_early)) {
+        return false;
+    }
     const char *rest = parse_number(order, &number);
     if (rest == NULL || *rest != ' ' || !parse_vigil(rest + 1, &next) || agent->number < last_obeyed) {
         return false;
     }
     last_obeyed = agent->number;
     vigil = next;
+    /* A watchdog before this one may have begun the freeze that this order ends. */
+    may_be_frozen |= next_early.ordered && (!early.ordered || early.until != next_early.until);
+    early = next_early;
     /* The agent has seen that no process is left, so what runs from now on is another server. */
     killing = killing && vigil.guards;
     int pending = 0;

@@ -6,6 +6,7 @@ import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
@@ -47,6 +48,9 @@ public sealed interface Action {
         }
     }
 
+    /** The watchdog keeps the server frozen until then, whatever its deadline, and does not kill it for that. A past moment ends such a freeze. */
+    record FreezeUntil(long untilNanos) implements Action {}
+
     /** Work on the server or its data directory. */
     record Serve(long id, ServerWork work) implements Action {}
 
@@ -84,6 +88,9 @@ public sealed interface Action {
 
     /** Try a TCP handshake with the primary. */
     record Probe(long id, NodeAddress address, int port, Duration patience) implements Action {}
+
+    /** Ask the REST port of another member for its epoch. */
+    record ProbeMember(long id, Member member, Duration patience) implements Action {}
 
     /** A call to etcd. */
     record Call(long id, LeaseCall call) implements Action {}

@@ -48,6 +48,7 @@ public final class AgentDecider {
         Singing.noteProgress(turn);
         Acknowledgements.measureLag(turn);
         WriteDeadline.update(turn);
+        Isolation.pursue(turn);
         ServerNews.updateDemotionDeadline(turn);
         LeaseKeeping.fence(turn);
         LeaseKeeping.keep(turn);
@@ -83,6 +84,7 @@ public final class AgentDecider {
             case Input.Observed observed -> Reporting.observed(turn, observed);
             case Input.Sung sung -> Singing.sung(turn, sung);
             case Input.Probed probed -> PrimaryProbe.ended(turn, probed);
+            case Input.MemberProbed probed -> Isolation.probed(turn, probed);
             case Input.Ended ended -> ServerTasks.ended(turn, ended);
             case Input.Progressed(var id, var progress) -> {
                 ServerTasks.progressed(turn, id, progress);
@@ -124,7 +126,7 @@ public final class AgentDecider {
             }
             case DOWN -> {}
         }
-        if (turn.server.deadline().isFrozen()) {
+        if (turn.isFrozen()) {
             turn.holding.refusal().ifPresent(turn::blockedBy);
             return;
         }

@@ -14,14 +14,15 @@ import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.rest.MemberProbe;
 import io.matriarch.lease.LeaderLease.Renewal;
 import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.LeaseTimings;
+import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
@@ -179,7 +180,7 @@ final class AgentLoop {
     }
 
     private long step(Input input) {
-        var before = state.lastReport();
+        var before = state;
         if (input instanceof Input.Received(var channel, ToAgent.ChangeCatalog order)
                 && !Orders.isSucceeded(state.channels(), channel)) {
             failures.isolate("catalog changes", () -> outlets.server().order(order));
@@ -197,7 +198,7 @@ final class AgentLoop {
         notePrimary();
         step.actions().forEach(this::perform);
         inputs.done(input);
-        failures.isolate("the status log", () -> tellPeople(before, state.lastReport()));
+        failures.isolate("the status log", () -> tellPeople(before, state));
         return step.wakeAtNanos();
     }
 
@@ -269,6 +270,7 @@ final class AgentLoop {
                 outlets.fence().moveDeadline(move.untilNanos());
                 outlets.guardian().tell(move.vigil());
             }
+            case Action.FreezeUntil(var until) -> outlets.guardian().freezeUntil(until);
             case Action.Serve(var id, var work) -> {
                 logBegin(work);
                 var delay = canWaitForClients(work) ? clientsFirst.leftOrAtLeast(Duration.ZERO) : Duration.ZERO;
@@ -293,6 +295,7 @@ final class AgentLoop {
                                 id,
                                 TcpProbe.of(address, List.of(port, port, port), patience)
                                         .map(result -> new HostProbe(address, result)))));
+            case Action.ProbeMember(var id, var member, var patience) -> probe(id, member, patience);
             case Action.LookAtArchive(var id, var settings, var leads) ->
                 beside("archive", () -> inputs.add(new Input.ArchiveSeen(id, look(settings, leads))));
             case Action.Backup(var id, var settings, var type, var takesOver) ->
@@ -337,6 +340,11 @@ final class AgentLoop {
                 ended = true;
             }
         }
+    }
+
+    private void probe(long id, Member member, Duration patience) {
+        var config = state.config();
+        essential("probe", () -> inputs.add(new Input.MemberProbed(id, MemberProbe.of(config, member, patience))));
     }
 
     private void findDrift(long channel, long question, List<CatalogObject> drops) {
@@ -526,9 +534,17 @@ final class AgentLoop {
     }
 
     /** A line whenever the agent has become something else. */
-    private static void tellPeople(Optional<AgentReport> before, Optional<AgentReport> after) {
-        var line = after.map(AgentStory::of).orElse("");
-        if (!line.equals(before.map(AgentStory::of).orElse(""))) {
+    private static void tellPeople(AgentState before, AgentState after) {
+        if (after.isolation().isFrozen() && !before.isolation().isFrozen()) {
+            LOG.warn("freezing PostgreSQL before pg_failover_delay ends: no member, etcd or orchestrator answers");
+        } else if (before.isolation().isFrozen() && !after.isolation().isFrozen()) {
+            LOG.info(
+                    after.server().deadline().isFrozen()
+                            ? "PostgreSQL stays frozen: its write deadline has passed"
+                            : "thawing PostgreSQL");
+        }
+        var line = after.lastReport().map(AgentStory::of).orElse("");
+        if (!line.equals(before.lastReport().map(AgentStory::of).orElse(""))) {
             LOG.info("{}", line);
         }
     }

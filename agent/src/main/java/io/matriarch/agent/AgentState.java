@@ -11,7 +11,6 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.internal.condition.Condition;
-import io.matriarch.protocol.internal.condition.OlderSentences;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.Restoration;
 import java.time.Duration;
@@ -29,6 +28,7 @@ import java.util.Optional;
  * @param canary whether commits get through
  * @param lag in async mode, how far a primary is ahead of its standbys
  * @param probe whether the host of a silent primary answers
+ * @param isolation whether a primary reaches anything, and its early freeze
  * @param accord what members have agreed on while etcd cannot be asked
  * @param server what is known of PostgreSQL
  * @param duty what is being done to it
@@ -55,6 +55,7 @@ public record AgentState(
         Canary canary,
         ReplicationLag lag,
         PrimaryProbe probe,
+        Isolation isolation,
         Accord accord,
         ServerView server,
         Duty duty,
@@ -83,107 +84,6 @@ public record AgentState(
         conditions = List.copyOf(conditions);
     }
 
-    /** With conditions that have no codes. */
-    public AgentState(
-            AgentConfig config,
-            Pledge pledge,
-            Pledge saved,
-            List<Long> channels,
-            Holding holding,
-            Acknowledging acknowledging,
-            Canary canary,
-            ReplicationLag lag,
-            PrimaryProbe probe,
-            Accord accord,
-            ServerView server,
-            Duty duty,
-            Repair repair,
-            List<Errand> errands,
-            Archive archive,
-            Watch watch,
-            Optional<String> obstacle,
-            List<String> troubles,
-            Optional<Long> deadlineNanos,
-            Optional<Long> guardedNanos,
-            Quiet quiet,
-            long lastId,
-            long seed) {
-        this(
-                config,
-                pledge,
-                saved,
-                channels,
-                holding,
-                acknowledging,
-                canary,
-                lag,
-                probe,
-                accord,
-                server,
-                duty,
-                repair,
-                errands,
-                archive,
-                watch,
-                obstacle,
-                troubles,
-                troubles.stream().map(OlderSentences::condition).toList(),
-                deadlineNanos,
-                guardedNanos,
-                quiet,
-                lastId,
-                seed);
-    }
-
-    /** The constructor of the first release: the replication lag is unknown, and no primary is being probed. */
-    public AgentState(
-            AgentConfig config,
-            Pledge pledge,
-            Pledge saved,
-            List<Long> channels,
-            Holding holding,
-            Acknowledging acknowledging,
-            Canary canary,
-            Accord accord,
-            ServerView server,
-            Duty duty,
-            Repair repair,
-            List<Errand> errands,
-            Archive archive,
-            Watch watch,
-            Optional<String> obstacle,
-            List<String> troubles,
-            Optional<Long> deadlineNanos,
-            Optional<Long> guardedNanos,
-            Quiet quiet,
-            long lastId,
-            long seed) {
-        this(
-                config,
-                pledge,
-                saved,
-                channels,
-                holding,
-                acknowledging,
-                canary,
-                ReplicationLag.unknown(server.sinceNanos()),
-                PrimaryProbe.none(server.sinceNanos()),
-                accord,
-                server,
-                duty,
-                repair,
-                errands,
-                archive,
-                watch,
-                obstacle,
-                troubles,
-                deadlineNanos,
-                guardedNanos,
-                quiet,
-                lastId,
-                seed);
-    }
-
     /**
      * An agent that has just started and has seen nothing.
      *
@@ -202,6 +102,7 @@ public record AgentState(
                 Canary.silent(nowNanos),
                 ReplicationLag.unknown(nowNanos),
                 PrimaryProbe.none(nowNanos),
+                Isolation.none(nowNanos),
                 Accord.found(onDisk, nowNanos),
                 ServerView.unseen(nowNanos).with(d -> d.deadline = WriteDeadline.found(onDisk, vigil, nowNanos)),
                 Duty.none(nowNanos),
@@ -210,6 +111,7 @@ public record AgentState(
                 Archive.unseen(nowNanos),
                 Watch.fresh(nowNanos),
                 Optional.empty(),
+                List.of(),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
@@ -230,6 +132,7 @@ public record AgentState(
                 canary,
                 lag,
                 probe,
+                isolation,
                 accord,
                 server,
                 duty,

@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.agent.rest.MemberProbe;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -51,6 +52,9 @@ public sealed interface Input {
 
     /** A TCP handshake has ended; without a result if it failed on this host. */
     record Probed(long id, Optional<HostProbe> result) implements Input {}
+
+    /** The probe of one member has ended. All probes of a round have the same id. */
+    record MemberProbed(long id, MemberProbe.Result result) implements Input {}
 
     /** A work has ended, or a kill. */
     record Ended(long id, WorkResult result) implements Input {}

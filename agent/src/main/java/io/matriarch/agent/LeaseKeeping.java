@@ -144,8 +144,9 @@ final class LeaseKeeping {
             }
         } else if ((holding.isValidAt(turn.now) || turn.isVouchedFor())
                 && !isBeingEnded(turn)
-                && turn.isDueBeforeTheNextLook(
-                        holding.calledNanos() + turn.config.lease().renewEvery().toNanos())) {
+                && (Isolation.needsRenewal(turn)
+                        || turn.isDueBeforeTheNextLook(holding.calledNanos()
+                                + turn.config.lease().renewEvery().toNanos()))) {
             call(turn, new LeaseCall.Renew(handle));
         } else if (turn.server.deadline().isFrozen() && !holding.isValidAt(turn.now)) {
             takeAgain(turn);
@@ -302,6 +303,7 @@ final class LeaseKeeping {
             return;
         }
         turn.holding = turn.holding.idle();
+        Isolation.etcdAnswered(turn, answered.answer());
         if (turn.server.isDown()
                 && answered.sentNanos() - turn.server.sinceNanos() >= 0
                 && hasAffirmed(turn, call.get().call(), answered.answer())) {

@@ -31,6 +31,9 @@ final class Orders {
     }
 
     static void take(Turn turn, long channel, ToAgent message) {
+        if (channel != Input.DECIDER_CHANNEL) {
+            Isolation.reached(turn);
+        }
         switch (message) {
             // The shell has answered it, with its version and build.
             case ToAgent.Hello _ -> {}
@@ -109,6 +112,9 @@ final class Orders {
         if (assignment.epoch().isBefore(turn.pledge.accepted())) {
             turn.send(channel, new FromAgent.StaleEpoch(assignment.epoch(), turn.pledge.accepted()));
             return;
+        }
+        if (assignment.epoch().equals(turn.pledge.accepted())) {
+            Isolation.confirmed(turn);
         }
         if (isOvertaken(turn, assignment) || isBack(turn, assignment)) {
             return;

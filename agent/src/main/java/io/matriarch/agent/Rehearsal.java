@@ -154,6 +154,8 @@ final class Rehearsal {
             }
             case Action.LookAtArchive _,
                     Action.Probe _,
+                    Action.ProbeMember _,
+                    Action.FreezeUntil _,
                     Action.Backup _,
                     Action.Restore _,
                     Action.CancelJob _,

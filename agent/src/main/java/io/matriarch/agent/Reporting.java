@@ -152,7 +152,7 @@ final class Reporting {
 
     /** From the beginning of one look to that of the next. */
     static Duration interval(Turn turn) {
-        if (!turn.server.isUp() || turn.server.deadline().isFrozen()) {
+        if (!turn.server.isUp() || turn.isFrozen()) {
             return LOOK_AT_STOPPED;
         }
         var settled = turn.server.seen().state() == ServerState.RUNNING;

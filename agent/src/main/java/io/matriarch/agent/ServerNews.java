@@ -311,7 +311,7 @@ final class ServerNews {
     /** After a thaw the server works off what has queued up, and may miss the first polls. */
     private static boolean isExplainedByFreeze(Turn turn, PostgresReport report) {
         var deadline = turn.server.deadline();
-        return deadline.isFrozen()
+        return turn.isFrozen()
                 ? deadline.freezeNanos() > 0
                 : FrozenPrimary.isShownBy(turn.server.seen())
                         && report.state() == ServerState.UNKNOWN

@@ -154,6 +154,7 @@ final class Singing {
         var until =
                 LeaseKeeping.authorityOf(turn, sentNanos, turn.config.lease().ttl());
         turn.canary = turn.canary.vouching(count.epoch(), until).acknowledged(count.epoch());
+        Isolation.confirmed(turn);
     }
 
     /** All members have acknowledged a failsafe request, which extends the write deadline as a synchronous commit does. */

@@ -53,6 +53,8 @@ final class Turn {
     ReplicationLag lag;
     /** Owned by {@link PrimaryProbe}. */
     PrimaryProbe probe;
+    /** Owned by {@link Isolation}. */
+    Isolation isolation;
     /** Owned by {@link Failsafe}. */
     Accord accord;
     /** Owned by {@link ServerNews}. */
@@ -106,6 +108,7 @@ final class Turn {
         canary = state.canary();
         lag = state.lag();
         probe = state.probe();
+        isolation = state.isolation();
         accord = state.accord();
         server = state.server();
         duty = state.duty();
@@ -148,6 +151,7 @@ final class Turn {
                 canary,
                 lag,
                 probe,
+                isolation,
                 accord,
                 server,
                 duty,
@@ -183,6 +187,11 @@ final class Turn {
 
     boolean isWatchdogResting() {
         return isWaived() && !hasDeadline();
+    }
+
+    /** Whether the server is frozen, at its write deadline or early. */
+    boolean isFrozen() {
+        return server.deadline().isFrozen() || isolation.isFrozen();
     }
 
     boolean hasDeadline() {

@@ -113,7 +113,7 @@ record WriteDeadline(
             if (mayThaw(turn)) {
                 thaw(turn);
             }
-        } else if (turn.server.mayWrite() && hasPassed(turn)) {
+        } else if (turn.server.mayWrite() && (hasPassed(turn) || endsWhileFrozenEarly(turn))) {
             freeze(turn);
         }
         var own = turn.server.deadline();
@@ -131,16 +131,24 @@ record WriteDeadline(
         if (!turn.isWatchdogResting()) {
             return turn.isDue(turn.deadlineNanos());
         }
-        return !isOnlyMember(turn)
-                && turn.isDue(turn.deadlineNanos())
-                && turn.isDue(LeaseKeeping.authorityOf(
-                        turn,
-                        turn.server.deadline().awakeSince,
-                        turn.config.lease().ttl()));
+        return !isOnlyMember(turn) && turn.isDue(latestNanos(turn));
+    }
+
+    /** The deadline under a waiver. Any other is no later. */
+    static long latestNanos(Turn turn) {
+        var deadline = turn.deadlineNanos();
+        var afterWaking = LeaseKeeping.authorityOf(
+                turn, turn.server.deadline().awakeSince, turn.config.lease().ttl());
+        return afterWaking - deadline > 0 ? afterWaking : deadline;
+    }
+
+    /** W5 holds for an early freeze too: a server that cannot go on in its epoch is killed without a thaw. */
+    private static boolean endsWhileFrozenEarly(Turn turn) {
+        return turn.isolation.isFrozen() && !mayFreeze(turn);
     }
 
     /** Only a primary that could go on in its epoch is worth keeping. A shutdown would send it SIGCONT. */
-    private static boolean mayFreeze(Turn turn) {
+    static boolean mayFreeze(Turn turn) {
         return turn.server.mayWrite()
                 && !turn.server.doomed()
                 && !turn.duty.isStopping()

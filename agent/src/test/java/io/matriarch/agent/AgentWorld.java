@@ -9,6 +9,7 @@ import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.agent.postgres.internal.parameter.StandbyLimits;
+import io.matriarch.agent.rest.MemberProbe;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderLease.Acquisition;
 import io.matriarch.lease.LeaderLease.Claim;
@@ -86,6 +87,7 @@ final class AgentWorld {
     // The deadman
     Vigil vigil = new Vigil.Unwatched();
     boolean deadmanAnswers = true;
+    private long frozenUntil = now;
 
     // etcd
     boolean etcdAnswers = true;
@@ -110,6 +112,9 @@ final class AgentWorld {
 
     /** What the host of the primary answers a standby. */
     HostProbe.Result primaryHost = HostProbe.Result.ACCEPTED;
+
+    /** What the other member answers a primary. */
+    MemberProbe.Result memberAnswer = new MemberProbe.Result.Unknown();
 
     // PostgreSQL
     Optional<ServerRole> running = Optional.empty();
@@ -414,10 +419,14 @@ final class AgentWorld {
 
     /** The agent process is killed and another one started; PostgreSQL runs on. */
     AgentWorld agentRestarts() {
+        return agentRestarts(config());
+    }
+
+    AgentWorld agentRestarts(AgentConfig config) {
         events.clear();
         held.clear();
         actions.clear();
-        state = AgentState.initial(config(), onDisk, vigil, 43, now);
+        state = AgentState.initial(config, onDisk, vigil, 43, now);
         wakeAt = now;
         return this;
     }
@@ -442,7 +451,7 @@ final class AgentWorld {
     }
 
     boolean isFrozen() {
-        return running.isPresent() && vigil.isOver(now);
+        return running.isPresent() && (vigil.isOver(now) || now - frozenUntil < 0);
     }
 
     /** What was done to the server, without the looks. */
@@ -545,6 +554,11 @@ final class AgentWorld {
                 after(1, new Input.ArchiveSeen(id, new ArchiveReport(List.of(), Optional.empty(), Optional.empty())));
             case Action.Probe probe ->
                 after(1, new Input.Probed(probe.id(), Optional.of(new HostProbe(probe.address(), primaryHost))));
+            case Action.FreezeUntil(var until) -> frozenUntil = until;
+            case Action.ProbeMember(var id, var _, var patience) ->
+                after(
+                        memberAnswer instanceof MemberProbe.Result.NoAnswer ? patience.toMillis() : 1,
+                        new Input.MemberProbed(id, memberAnswer));
             case Action.Backup backup -> backups.add(backup);
             case Action.Restore restore -> restores.add(restore);
             case Action.CancelJob job -> cancelled.add(job);

@@ -83,7 +83,7 @@ class DeadmanIT {
         try (var wire = new Wire(SocketChannel.open(socket))) {
             assertThat(wire.greeting().orElseThrow().vigil()).isInstanceOf(Vigil.Guard.class);
             deadline = System.nanoTime() + Duration.ofSeconds(2).toNanos();
-            wire.say(new Wire.Order(1, new Vigil.Guard(deadline)));
+            wire.say(new Wire.Order(1, new Vigil.Guard(deadline), Optional.empty()));
             assertThat(wire.order()).isPresent();
         }
         assertDiesAt(deadline, agent, postmaster, processes);

@@ -26,6 +26,9 @@ final class FakeGuardian implements Guardian {
     }
 
     @Override
+    public void freezeUntil(long untilNanos) {}
+
+    @Override
     public boolean isGuarding() {
         return there && told instanceof Vigil.Guard;
     }

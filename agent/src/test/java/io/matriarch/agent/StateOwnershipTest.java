@@ -24,6 +24,7 @@ class StateOwnershipTest {
             entry("canary", Singing.class),
             entry("lag", RpoGuard.class),
             entry("probe", PrimaryProbe.class),
+            entry("isolation", Isolation.class),
             entry("accord", Failsafe.class),
             entry("server", ServerNews.class),
             entry("duty", ServerTasks.class),

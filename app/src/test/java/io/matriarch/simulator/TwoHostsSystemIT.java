@@ -51,7 +51,8 @@ final class TwoHostsSystemIT {
                         Files.readString(inventory)
                                 .replace(
                                         "vars:\n",
-                                        "vars:\n        pg_sync_strict: false\n        pg_sync_node_count: 1\n"));
+                                        "vars:\n        pg_sync_strict: false\n        pg_sync_node_count: 1\n"
+ + "        pg_failover_delay: 3s\n"));
         try (var connection = ServiceClients.connect(lab.url(lab.hosts().getFirst()), lab.login());
                 var statement = connection.createStatement()) {
             statement.execute(WriteLedger.TABLE);
@@ -62,6 +63,7 @@ final class TwoHostsSystemIT {
 
         void all(LabHost first, LabHost second) throws Exception {
             awaitSynchronous(first);
+            surviveBlip(first);
             lose("the standby", second);
             await(
                     "the note in the list",
@@ -107,13 +109,30 @@ final class TwoHostsSystemIT {
                     "%d writes acknowledged, none lost%n", ledger.all().size());
         }
 
+        /** Long enough for the early freeze, and within the failover delay. */
+        private void surviveBlip(LabHost primary) throws Exception {
+            try (var session = ServiceClients.connect(lab.url(primary), lab.login());
+                    var statement = session.createStatement()) {
+                primary.cut(true);
+                lab.time().rest(Duration.ofMillis(2_600));
+                primary.cut(false);
+                awaitSynchronous(primary);
+                assertThat(statement.execute("select 1")).isTrue();
+            }
+        }
+
         private void lose(String what, LabHost host) throws InterruptedException {
+            var wasPrimary = host.ask("select pg_is_in_recovery()").equals(Optional.of("f"));
             var began = ledger.now();
-            powerOff(host);
+            host.cut(true);
             var lost = ledger.now();
             await(
                     "a write after the loss of " + what,
                     () -> ledger.firstAfter(lost).isPresent());
+            if (wasPrimary) {
+                assertThat(host.ask("select 1")).as("the isolated primary beside its successor").isEmpty();
+            }
+            host.crash();
             var outage = Duration.ofNanos(ledger.firstAfter(lost).orElseThrow().acknowledgedAt() - began);
             System.out.printf("loss of %s: no write for %d ms%n", what, outage.toMillis());
             assertThat(outage).as(what).isLessThan(lab.settings().rto());

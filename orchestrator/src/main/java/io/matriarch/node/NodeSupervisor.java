@@ -427,6 +427,8 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             }
             case FromAgent.StaleEpoch(var offered, var accepted) ->
                 parent.accept(new NodeNews.StaleEpoch(instance(), offered, accepted));
+            case FromAgent.AssignmentRequested() ->
+                assignment.map(ToAgent.Assign::new).ifPresent(this::sendWhenAttached);
             case FromAgent.Upgrade(var said) -> parent.accept(new NodeNews.Upgrade(instance(), said));
             case FromAgent.DriftFound(var question, var drift) -> drifts.answer(question, drift);
             case FromAgent.CatalogRead(var question, var catalog) -> catalogs.answer(question, catalog);

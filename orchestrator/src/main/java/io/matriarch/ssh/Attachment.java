@@ -302,6 +302,7 @@ record Attachment(
                         Inbound.Said(FromAgent.Rejected _),
                         Inbound.Said(FromAgent.Requested _),
                         Inbound.Said(FromAgent.Upgrade _),
+                        Inbound.Said(FromAgent.AssignmentRequested _),
                         Inbound.Said(FromAgent.DriftFound _),
                         Inbound.Said(FromAgent.CatalogRead _) -> {}
                 case Inbound.Ended(var why) -> {

@@ -158,6 +158,15 @@ class NodeSupervisorTest {
     }
 
     @Test
+    void saysTheAssignmentAgainOnRequest() {
+        supervisor.tell(new NodeSupervisor.Assign(REST));
+        attached(1);
+        link(1).say(new FromAgent.AssignmentRequested());
+        reported(1);
+        assertThat(link(1).sent).containsExactly(new ToAgent.Assign(REST), new ToAgent.Assign(REST));
+    }
+
+    @Test
     void tellsOfAStaleEpoch() {
         attached(1);
         link(1).say(new FromAgent.StaleEpoch(new Epoch(3), new Epoch(4)));

@@ -95,7 +95,7 @@ public final class Walls {
             .because("what two features share belongs in a package below both");
 
     static final ArchRule NO_PACKAGE_OUTGROWS_ITS_LIMIT = classes()
-            .should(new PackageLimit(40, Map.of("io.matriarch.agent", 67)))
+            .should(new PackageLimit(40, Map.of("io.matriarch.agent", 68)))
             .because(
                     "a feature gets its own package; only the agent's state machine, one mechanism around Turn, is larger");
 

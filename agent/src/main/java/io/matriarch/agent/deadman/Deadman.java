@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -43,6 +46,12 @@ final class Deadman {
     private final long callNotAfter;
     private volatile Path home;
     private volatile Vigil vigil;
+
+    /** The end of an early freeze, which may have passed. */
+    private volatile Optional<Long> frozenUntil = Optional.empty();
+
+    /** The last SIGSTOP of an early freeze. No server is killed if that is late, so it may arrive after the SIGCONT. */
+    private Future<?> earlyStop = CompletableFuture.completedFuture(0);
 
     /** How often it was said that there is nothing to guard. */
     private volatile long rests;
@@ -93,7 +102,7 @@ final class Deadman {
                 if (!obey(call, order.get())) {
                     return;
                 }
-                wire.say(order.get());
+                wire.say(new Wire.Order(order.get().number(), order.get().vigil(), Optional.empty()));
                 LockSupport.unpark(finder);
             }
         } catch (IOException gone) {
@@ -121,6 +130,9 @@ final class Deadman {
         obeyed = call;
         mayBeFrozen |= vigil.isOver(ticker.nanos());
         vigil = order.vigil();
+        // A watchdog before this one may have begun the freeze that this order ends.
+        mayBeFrozen |= order.frozenUntil().isPresent() && !order.frozenUntil().equals(frozenUntil);
+        frozenUntil = order.frozenUntil();
         if (vigil instanceof Vigil.Rest) {
             rests++;
         }
@@ -160,8 +172,18 @@ final class Deadman {
     }
 
     private void look() {
-        var now = ticker.nanos();
+        // Read in this order, an early freeze that gives way to the deadline leaves no gap.
+        var until = frozenUntil;
         var order = vigil;
+        var now = ticker.nanos();
+        var early = until.isPresent() && WatchdogRule.isFrozenEarly(now, until.get());
+        if (early && !order.isOver(now)) {
+            freezeEarly();
+            nap(Math.min(
+                    WHILE_FROZEN.toNanos(),
+                    order instanceof Vigil.Guard guard ? guard.untilNanos() - ticker.nanos() : Long.MAX_VALUE));
+            return;
+        }
         var left = order.isOver(now) ? left() : List.<Processes.Stat>of();
         var continued = stoppedScans > 1
                 && left.stream()
@@ -169,6 +191,9 @@ final class Deadman {
         switch (WatchdogRule.at(now, order, continued)) {
             case LET_RUN -> {
                 thaw();
+                if (!isNeeded()) {
+                    return;
+                }
                 nap(
                         order instanceof Vigil.Guard guard
                                 ? guard.untilNanos() - ticker.nanos()
@@ -194,9 +219,18 @@ final class Deadman {
         }
     }
 
+    private void freezeEarly() {
+        setMayBeFrozen(true);
+        stoppedScans = 0;
+        var running = left().stream().filter(StoppedProcesses::mayRun).toList();
+        if (!running.isEmpty() && earlyStop.isDone()) {
+            earlyStop = send("STOP", running);
+        }
+    }
+
     private void thaw() {
         stoppedScans = 0;
-        if (setMayBeFrozen(false) && !signal("CONT", left())) {
+        if (setMayBeFrozen(false) && !((earlyStop.isDone() || endsInTime(earlyStop)) && signal("CONT", left()))) {
             setMayBeFrozen(true);
             LockSupport.unpark(watcher);
         }
@@ -256,6 +290,10 @@ final class Deadman {
 
     /** Java itself sends only SIGTERM and SIGKILL. Returns whether the shell has ended in time. */
     static boolean signal(String name, List<Processes.Stat> processes) {
+        return endsInTime(send(name, processes));
+    }
+
+    private static Future<?> send(String name, List<Processes.Stat> processes) {
         var command = new ArrayList<>(List.of("/bin/sh", "-c", "kill -s \"$@\"", "sh", name));
         processes.forEach(process -> command.add(Long.toString(process.pid())));
         var sent = new FutureTask<>(() -> new ProcessBuilder(command)
@@ -263,6 +301,10 @@ final class Deadman {
                 .start()
                 .waitFor());
         Thread.ofPlatform().daemon().name("signal").start(sent);
+        return sent;
+    }
+
+    private static boolean endsInTime(Future<?> sent) {
         try {
             var _ = sent.get(SIGNAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return true;

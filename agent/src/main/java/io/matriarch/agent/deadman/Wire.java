@@ -8,18 +8,25 @@ import java.util.Optional;
 
 /**
  * Lines over a unix domain socket. The deadman greets with {@code deadman 1 PID} and what it was told last; the agent says
- * {@code NUMBER VIGIL}; the deadman says the same line back once it keeps to it.
+ * {@code NUMBER VIGIL}, which {@code frozen UNTIL} may follow; the deadman says number and vigil back once it keeps to them. A watchdog of
+ * 0.5.0 hangs up on {@code frozen}, and is replaced.
  */
 public final class Wire implements AutoCloseable {
 
     private static final String GREETING = "deadman 1 ";
+    private static final String FROZEN = " frozen ";
     private static final int LONGEST_LINE = 100;
 
-    /** What the agent says: the vigil, and a number that tells it from those before. */
-    public record Order(long number, Vigil vigil) {
+    /**
+     * What the agent says: the vigil, and a number that tells it from those before.
+     *
+     * @param frozenUntil the end of an early freeze (ADR 67), which may have passed
+     */
+    public record Order(long number, Vigil vigil, Optional<Long> frozenUntil) {
 
         String line() {
-            return number + " " + vigil.line();
+            return number + " " + vigil.line()
+                    + frozenUntil.map(until -> FROZEN + until).orElse("");
         }
 
         static Optional<Order> parse(String line) {
@@ -29,7 +36,9 @@ public final class Wire implements AutoCloseable {
             }
             try {
                 var number = Long.parseLong(line.substring(0, space));
-                return Vigil.parse(line.substring(space + 1)).map(vigil -> new Order(number, vigil));
+                var parts = line.substring(space + 1).split(FROZEN, 2);
+                var frozenUntil = parts.length > 1 ? Optional.of(Long.parseLong(parts[1])) : Optional.<Long>empty();
+                return Vigil.parse(parts[0]).map(vigil -> new Order(number, vigil, frozenUntil));
             } catch (NumberFormatException unknown) {
                 return Optional.empty();
             }

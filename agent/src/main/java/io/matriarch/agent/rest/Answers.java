@@ -60,6 +60,7 @@ final class Answers {
         return switch (path) {
             case ServiceMembers.ASKS_WHO_POOLS_FOR_THE_LEADER ->
                 Answer.text(pooledPrimaryStatus(seen, now), withBody ? primaryOfStandby(seen) : "");
+            case MemberProbe.PATH -> MemberProbe.answer(seen);
             case "/failsafe" -> Answer.json(Answer.OK, failsafe(seen));
             case "/patroni" -> Answer.json(Answer.OK, whole(seen, inquiry));
             case "/liveness" -> code(isAlive(seen, now));

@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /** A request to another member's REST port. */
-final class AgentCheck {
+public final class AgentCheck {
 
     private static final int TIMEOUT_MILLIS = 1_000;
     private static final int ANSWER_BYTES = 1_024;
@@ -16,7 +16,7 @@ final class AgentCheck {
     private AgentCheck() {}
 
     /** The response with its status line and headers; empty without one. An agent that serves HTTPS accepts plain HTTP from a member's address. */
-    static String get(AgentConfig own, Member member, String path) {
+    public static String get(AgentConfig own, Member member, String path) {
         var request =
                 Sidecar.Probe.http(member.address().value(), own.settings().restPort(), path);
         try (var socket = new Socket()) {

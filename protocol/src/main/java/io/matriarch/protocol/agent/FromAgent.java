@@ -19,7 +19,8 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = FromAgent.Rejected.class, name = "rejected"),
     @JsonSubTypes.Type(value = FromAgent.Requested.class, name = "requested"),
     @JsonSubTypes.Type(value = FromAgent.DriftFound.class, name = "drift-found"),
-    @JsonSubTypes.Type(value = FromAgent.CatalogRead.class, name = "catalog")
+    @JsonSubTypes.Type(value = FromAgent.CatalogRead.class, name = "catalog"),
+    @JsonSubTypes.Type(value = FromAgent.AssignmentRequested.class, name = "assignment-requested")
 })
 public sealed interface FromAgent {
 
@@ -31,6 +32,9 @@ public sealed interface FromAgent {
 
     /** Something of a lower epoch than the agent has accepted was refused. */
     record StaleEpoch(Epoch offered, Epoch accepted) implements FromAgent {}
+
+    /** A primary that hears nothing asks whether the orchestrator is reachable; answered by {@link ToAgent.Assign}. */
+    record AssignmentRequested() implements FromAgent {}
 
     /** About a major upgrade. */
     record Upgrade(UpgradeMessage message) implements FromAgent {}

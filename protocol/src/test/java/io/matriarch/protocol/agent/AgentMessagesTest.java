@@ -124,6 +124,7 @@ class AgentMessagesTest {
                         List.of(),
                         Optional.empty())),
                 new FromAgent.StaleEpoch(new Epoch(1), new Epoch(2)),
+                new FromAgent.AssignmentRequested(),
                 new FromAgent.Requested(
                         3,
                         new RestRequest.Maintain(Maintenance.Restart.of(FIRST, true), Optional.empty()),

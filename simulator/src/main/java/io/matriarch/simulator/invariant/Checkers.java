@@ -33,6 +33,7 @@ import io.matriarch.simulator.invariant.internal.journal.OneWriterPerSequenceNum
 import io.matriarch.simulator.invariant.internal.journal.ReplayIsLiveState;
 import io.matriarch.simulator.invariant.internal.lease.FreezesEnd;
 import io.matriarch.simulator.invariant.internal.lease.GivingWayIsForGood;
+import io.matriarch.simulator.invariant.internal.lease.IsolatedPrimariesFreeze;
 import io.matriarch.simulator.invariant.internal.lease.KeyBeforePromotion;
 import io.matriarch.simulator.invariant.internal.lease.KeysAreGivenBack;
 import io.matriarch.simulator.invariant.internal.lease.KillsHaveCauses;
@@ -230,6 +231,7 @@ public final class Checkers implements History.Listener {
                 new AgentsAreNeverMissing(scene, verdicts),
                 new KillsHaveCauses(scene, verdicts),
                 new FreezesEnd(scene, verdicts, bounds.rto()),
+                new IsolatedPrimariesFreeze(scene, vouches.waivers(), verdicts, bounds.rto()),
                 new PostmastersOutliveOurFaults(scene, verdicts, bounds.rto()),
                 new WritableOnlyUnderAuthority(scene, windows, vouches, revocations, verdicts),
                 new GivingWayIsForGood(scene, verdicts),

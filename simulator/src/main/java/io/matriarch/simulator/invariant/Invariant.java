@@ -37,7 +37,11 @@ public enum Invariant {
     COMMITS_VANISH_ONLY_BY_DECISION(
             22, "an acknowledged commit vanishes only under a decision or a consent that named it", Kind.SAFETY),
     POSTMASTERS_OUTLIVE_OUR_FAULTS(
-            23, "a short fault of Matriarch's own processes or of etcd ends no postmaster", Kind.SAFETY);
+            23, "a short fault of Matriarch's own processes or of etcd ends no postmaster", Kind.SAFETY),
+    ISOLATED_PRIMARIES_FREEZE(
+            24,
+            "with a failover delay of 2 s or more an isolated primary is frozen before it is replaced, and no other is frozen early",
+            Kind.SAFETY);
 
     /** Which exit code a violation leads to. */
     public enum Kind {

@@ -23,13 +23,23 @@ final class WatchdogMutants {
     private static final int MOST_SEEDS = 60;
     private static final String RULE = "agent.deadman.internal.WatchdogRule#";
     private static final String DEADLINE = "agent.WriteDeadline#";
+    private static final String ISOLATION = "agent.Isolation#";
+    private static final String DELAY = "failover.DelayedFailover#";
+    private static final Invariant EARLY = Invariant.ISOLATED_PRIMARIES_FREEZE;
     private static final Invariant HARM = Invariant.POSTMASTERS_OUTLIVE_OUR_FAULTS;
     private static final Invariant UNFENCED = Invariant.WRITABLE_ONLY_UNDER_AUTHORITY;
 
     private WatchdogMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(ofFreezing(), ofThawing(), ofWaivers(), ofWaiverLimits(), ofLaterEpochs())
+        return Stream.of(
+                        ofFreezing(),
+                        ofThawing(),
+                        ofWaivers(),
+                        ofWaiverLimits(),
+                        ofLaterEpochs(),
+                        ofEarlyFreezes(),
+                        ofBlips())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -227,6 +237,99 @@ final class WatchdogMutants {
                         UNFENCED,
                         callYields(DEADLINE + "mayFreeze", "java.util.Optional#isPresent", TRUE),
                         callYields(DEADLINE + "mayFreeze", "java.util.Optional#equals", TRUE)));
+    }
+
+    private static List<Mutant> ofEarlyFreezes() {
+        return List.of(
+                mutant(
+                        "isolated-primary-runs-on",
+                        "an isolated primary runs until its write deadline",
+                        Exposure.kept("isolated-primary-freezes-first"),
+                        EARLY,
+                        alwaysReturn(ISOLATION + "isIsolatedFor", FALSE)),
+                mutant(
+                        "members-not-heard",
+                        "a primary that members answer is frozen early",
+                        Exposure.kept("primary-reaches-only-members"),
+                        EARLY,
+                        skipCall(ISOLATION + "probed", ISOLATION + "confirmed")),
+                mutant(
+                        "etcd-not-heard",
+                        "a primary that etcd answers is frozen early",
+                        Exposure.kept("primary-reaches-only-etcd"),
+                        EARLY,
+                        skipCall("agent.LeaseKeeping#answered", ISOLATION + "etcdAnswered")),
+                mutant(
+                        "orchestrator-not-asked",
+                        "a primary that an orchestrator would answer is frozen early",
+                        Exposure.kept("primary-reaches-only-the-orchestrator"),
+                        EARLY,
+                        skipCall(ISOLATION + "probe", ISOLATION + "askOrchestrators")),
+                mutant(
+                        "frozen-early-in-a-pause",
+                        "the primary of a paused cluster is frozen early",
+                        Exposure.kept("isolated-primary-in-a-pause"),
+                        EARLY,
+                        alwaysReturn(ISOLATION + "isReplaceable", TRUE)),
+                mutant(
+                        "frozen-early-while-alone",
+                        "a primary that commits alone is frozen early",
+                        Exposure.kept("isolated-primary-that-commits-alone"),
+                        EARLY,
+                        alwaysReturn(ISOLATION + "waitsForStandbys", TRUE)),
+                mutant(
+                        "own-stall-taken-for-isolation",
+                        "an agent that wakes freezes its primary by the probes from before its stall",
+                        Exposure.kept("agent-stalls-during-a-blip"),
+                        EARLY,
+                        callYields(ISOLATION + "hasFailedToReachMembers", "agent.Turn#hasCome", FALSE),
+                        skipCall("agent.Singing#discardPause", DEADLINE + "agentWoke")));
+    }
+
+    private static List<Mutant> ofBlips() {
+        return List.of(
+                mutant(
+                        "not-thawed-by-members",
+                        "an early freeze outlasts a blip until an old connection recovers",
+                        Exposure.kept("isolation-as-long-as-the-delay"),
+                        EARLY,
+                        alwaysReturn(ISOLATION + "isOfThisEpoch", FALSE)),
+                mutant(
+                        "thawed-by-a-later-epoch",
+                        "a member that follows the successor thaws the old primary",
+                        Exposure.kept("isolated-primary-reaches-its-successor"),
+                        EARLY,
+                        alwaysReturn(ISOLATION + "isOfThisEpoch", TRUE)),
+                mutant(
+                        "frozen-early-through-a-later-epoch",
+                        "a primary that was frozen early is not killed when its agent accepts a later epoch",
+                        Exposure.kept("isolated-primary-hears-of-its-successor"),
+                        UNFENCED,
+                        alwaysReturn(DEADLINE + "endsWhileFrozenEarly", FALSE)),
+                mutant(
+                        "early-freeze-without-an-end",
+                        "an early freeze lasts until an agent ends it",
+                        Exposure.kept("agent-lost-during-an-early-freeze"),
+                        EARLY,
+                        alwaysReturn(ISOLATION + "latestEnd", new Constant.Whole(Long.MAX_VALUE))),
+                mutant(
+                        "delay-counted-from-the-last-report",
+                        "an isolation within the failover delay causes a failover",
+                        Exposure.kept("isolation-as-long-as-the-delay"),
+                        EARLY,
+                        alwaysReturn(DELAY + "isCutOffForLessThanTheDelay", FALSE)),
+                mutant(
+                        "delay-used-up-before-the-isolation",
+                        "the failover delay runs while the standbys still hear the primary",
+                        Exposure.kept("isolated-after-losing-the-orchestrator"),
+                        EARLY,
+                        alwaysReturn(DELAY + "hasSentWalAfter", FALSE)),
+                mutant(
+                        "return-noticed-late",
+                        "standbys pause between their probes of a primary that is waited for",
+                        Exposure.kept("isolation-as-long-as-the-delay"),
+                        EARLY,
+                        alwaysReturn("agent.PrimaryProbe#awaitsReturn", FALSE)));
     }
 
     private static Mutant mutant(

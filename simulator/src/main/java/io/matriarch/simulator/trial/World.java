@@ -126,7 +126,16 @@ final class World {
             var postgres = new VirtualPostgres(
                     instance.id(), instance.address(), time, chance, calibration, network, this::postgresAt, history);
             var node = new Node(
-                    instance.id(), instance.address(), time, chance, calibration, network, postgres, etcd, history);
+                    instance.id(),
+                    instance.address(),
+                    time,
+                    chance,
+                    calibration,
+                    network,
+                    postgres,
+                    etcd,
+                    this::nodeAt,
+                    history);
             if (plan.agentsDecide()) {
                 node.runUnderSystemd();
             }
@@ -214,8 +223,12 @@ final class World {
                 handover);
     }
 
+    private Optional<Node> nodeAt(NodeAddress address) {
+        return Optional.ofNullable(byAddress.get(address));
+    }
+
     private Optional<VirtualPostgres> postgresAt(NodeAddress address) {
-        return Optional.ofNullable(byAddress.get(address))
+        return nodeAt(address)
                 .map(Node::postgres)
                 .or(() -> outside.map(OutsidePrimary::postgres)
                         .filter(server -> server.address().equals(address)))

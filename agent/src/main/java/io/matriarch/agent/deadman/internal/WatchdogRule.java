@@ -19,6 +19,11 @@ public enum WatchdogRule {
         return continued || isTimeToKill(guard, nowNanos) ? KILL : FREEZE;
     }
 
+    /** Whether a server that may run by its deadline is kept frozen (ADR 67). That freeze ends by itself, and never in a kill. */
+    public static boolean isFrozenEarly(long nowNanos, long frozenUntilNanos) {
+        return nowNanos - frozenUntilNanos < 0;
+    }
+
     private static boolean isTimeToKill(Vigil.Guard guard, long nowNanos) {
         return nowNanos - guard.untilNanos() - guard.freezeNanos() >= AGENT_GOES_FIRST_NANOS;
     }

@@ -45,7 +45,7 @@ public final class DeadmanLink implements Guardian {
 
     // All that follows is guarded by this.
     private Optional<Line> line = Optional.empty();
-    private Order told = new Order(0, new Vigil.Rest());
+    private Order told = new Order(0, new Vigil.Rest(), Optional.empty());
     /** Whichever acknowledges an order from this on guards the vigil of now. */
     private long vigilBegan;
 
@@ -79,7 +79,7 @@ public final class DeadmanLink implements Guardian {
         var vigil = found.map(there -> there.greeting().vigil()).orElse(new Vigil.Unwatched());
         synchronized (this) {
             // If it dies before this agent has seen anything, the next one is told the same.
-            told = new Order(1, found.isPresent() ? vigil : new Vigil.Rest());
+            told = new Order(1, found.isPresent() ? vigil : new Vigil.Rest(), Optional.empty());
             found.ifPresent(this::connected);
         }
         keeper.start();
@@ -92,10 +92,19 @@ public final class DeadmanLink implements Guardian {
         if (!(told.vigil() instanceof Vigil.Guard)) {
             vigilBegan = number;
         }
-        told = new Order(number, vigil);
+        told = new Order(number, vigil, told.frozenUntil());
         if (!(vigil instanceof Vigil.Guard)) {
             froze = Optional.empty();
         } else if (vigil.isOver(waiting.ticker().nanos())) {
+            froze = Optional.of(told);
+        }
+        notifyAll();
+    }
+
+    @Override
+    public synchronized void freezeUntil(long untilNanos) {
+        told = new Order(told.number() + 1, told.vigil(), Optional.of(untilNanos));
+        if (told.vigil().isOver(waiting.ticker().nanos())) {
             froze = Optional.of(told);
         }
         notifyAll();

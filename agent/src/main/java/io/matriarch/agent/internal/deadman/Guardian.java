@@ -17,6 +17,9 @@ public interface Guardian extends AutoCloseable {
     /** What it has to do from now on. Returns at once. */
     void tell(Vigil vigil);
 
+    /** It keeps the server frozen until then, beside its vigil. A past moment ends that freeze. Returns at once. */
+    void freezeUntil(long untilNanos);
+
     /** Whether a watchdog process is connected and has acknowledged a deadline that still applies. */
     boolean isGuarding();
 

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -101,7 +102,7 @@ class WatchdogProgramTest {
         try (var old = connect();
                 var next = connect()) {
             order(next, 1, guard);
-            old.say(new Wire.Order(7, new Vigil.Rest()));
+            old.say(new Wire.Order(7, new Vigil.Rest(), Optional.empty()));
 
             assertThat(old.order()).isEmpty();
             assertThat(vigil()).isEqualTo(guard);
@@ -116,7 +117,15 @@ class WatchdogProgramTest {
         try (var wire = connect()) {
             order(wire, 1, guard);
         }
-        for (var line : List.of("", "rest", "2 guard", "2 guard 1x", "2 guard 99999999999999999999", "9".repeat(150))) {
+        for (var line : List.of(
+                "",
+                "rest",
+                "2 guard",
+                "2 guard 1x",
+                "2 rest frozen ",
+                "2 rest frozen 1x",
+                "2 guard 99999999999999999999",
+                "9".repeat(150))) {
             try (var channel = open();
                     var wire = new Wire(channel)) {
                 assertThat(wire.greeting()).isPresent();
@@ -186,6 +195,56 @@ class WatchdogProgramTest {
         }
         Eventually.within(LIMIT, () -> !Files.exists(watchdog.socket()));
         assertThat(stopped()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anEarlyFreezeEndsByOrderOrWithoutAnAgentAndKillsNothing(Program program) throws IOException {
+        shell(data, "sleep 300 & sleep 300 & wait");
+        Eventually.within(LIMIT, () -> Processes.in(data).size() == 3);
+        start(program);
+        long end;
+        try (var wire = connect()) {
+            order(wire, 1, new Vigil.Rest(), System.nanoTime() + HOUR);
+            Eventually.within(LIMIT, () -> stopped() == 3);
+            assertThat(vigil()).isEqualTo(new Vigil.Rest());
+            order(wire, 2, new Vigil.Rest(), System.nanoTime());
+            Eventually.within(LIMIT, () -> stopped() == 0);
+
+            order(wire, 3, new Vigil.Rest(), System.nanoTime() + HOUR);
+            Eventually.within(LIMIT, () -> stopped() == 3);
+            end = System.nanoTime() + Duration.ofSeconds(1).toNanos();
+            order(wire, 4, new Vigil.Rest(), end);
+        }
+        Eventually.within(LIMIT, () -> stopped() == 0);
+        assertThat(System.nanoTime() - end).isPositive();
+        Eventually.within(LIMIT, () -> !Files.exists(watchdog.socket()));
+        assertThat(Processes.in(data)).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anEarlyFreezePutsOffNoDeadline(Program program) throws IOException {
+        var server = shell(data, "exec sleep 300");
+        start(program);
+        try (var wire = connect()) {
+            var deadline = System.nanoTime() + Duration.ofMillis(300).toNanos();
+            order(wire, 1, new Vigil.Guard(deadline), System.nanoTime() + HOUR);
+            Eventually.within(LIMIT, () -> !server.isAlive());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void endsTheEarlyFreezeOfALostWatchdog(Program program) throws IOException {
+        AgentProcesses.Agent.signal(shell(data, "exec sleep 300").pid(), "STOP");
+        Eventually.within(LIMIT, () -> stopped() == 1);
+        start(program);
+        try (var wire = connect()) {
+            order(wire, 1, new Vigil.Rest(), System.nanoTime());
+            Eventually.within(LIMIT, () -> stopped() == 0);
+        }
+        assertThat(Processes.in(data)).hasSize(1);
     }
 
     private long stopped() {
@@ -279,8 +338,16 @@ class WatchdogProgramTest {
     }
 
     private static void order(Wire wire, long number, Vigil vigil) throws IOException {
-        wire.say(new Wire.Order(number, vigil));
-        assertThat(wire.order()).contains(new Wire.Order(number, vigil));
+        order(wire, new Wire.Order(number, vigil, Optional.empty()));
+    }
+
+    private static void order(Wire wire, long number, Vigil vigil, long frozenUntil) throws IOException {
+        order(wire, new Wire.Order(number, vigil, Optional.of(frozenUntil)));
+    }
+
+    private static void order(Wire wire, Wire.Order order) throws IOException {
+        wire.say(order);
+        assertThat(wire.order()).contains(new Wire.Order(order.number(), order.vigil(), Optional.empty()));
     }
 
     private static boolean isAcknowledged(Wire wire) {

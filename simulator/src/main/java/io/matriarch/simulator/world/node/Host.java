@@ -1,11 +1,15 @@
 package io.matriarch.simulator.world.node;
 
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.world.Network;
 import io.matriarch.simulator.world.Place;
 import io.matriarch.simulator.world.etcd.VirtualEtcd;
 import io.matriarch.simulator.world.postgres.VirtualPostgres;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** What an agent finds on its host and around it. */
@@ -17,6 +21,8 @@ record Host(
         VirtualDeadman deadman,
         VirtualPostgres postgres,
         VirtualEtcd etcd,
+        Network network,
+        Function<NodeAddress, Optional<Node>> members,
         Calibration calibration,
         RandomGenerator random,
         History history) {}

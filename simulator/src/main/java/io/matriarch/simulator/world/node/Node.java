@@ -18,6 +18,7 @@ import io.matriarch.simulator.world.internal.HandoverFiles;
 import io.matriarch.simulator.world.postgres.VirtualPostgres;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The host of one instance: a virtual machine with a monotonic clock, a disk for the agent's pledge, PostgreSQL, at most one
@@ -68,6 +69,7 @@ public final class Node {
             Network network,
             VirtualPostgres postgres,
             VirtualEtcd etcd,
+            Function<NodeAddress, Optional<Node>> members,
             History history) {
         this.address = address;
         this.time = time;
@@ -83,6 +85,8 @@ public final class Node {
                 new VirtualDeadman(instance, clock, postgres, history),
                 postgres,
                 etcd,
+                network,
+                members,
                 calibration,
                 random,
                 history);

@@ -439,6 +439,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
                 fence.moveDeadline(deadline);
                 host.deadman().tell(move.vigil());
             }
+            case Action.FreezeUntil(var until) -> host.deadman().freezeUntil(until);
             case Action.Serve(var id, var work) -> serve(id, work, now);
             case Action.Observe(var id) -> look(id, sinceNanos);
             case Action.Sing(var id, var count) -> {
@@ -452,7 +453,9 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
                                 address,
                                 patience,
                                 result -> put(new Input.Probed(id, Optional.of(new HostProbe(address, result)))));
-
+            case Action.ProbeMember(var id, var member, var patience) ->
+                VirtualMemberProbe.start(
+                        host, member.address(), patience, result -> put(new Input.MemberProbed(id, result)));
             case Action.LookAtArchive look ->
                 put(new Input.ArchiveSeen(look.id(), new ArchiveReport(List.of(), Optional.empty(), Optional.empty())));
             case Action.Backup backup ->

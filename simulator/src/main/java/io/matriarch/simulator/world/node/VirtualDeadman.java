@@ -44,6 +44,10 @@ final class VirtualDeadman {
     /** What it keeps to; {@link Vigil.Unwatched} while there is none. */
     private Vigil vigil = UNWATCHED;
 
+    /** The end of an early freeze as its agent has told it, and as it keeps to it. */
+    private Optional<Long> toldFrozenUntil = Optional.empty();
+
+    private Optional<Long> frozenUntil = Optional.empty();
     private boolean killing;
     private boolean missed;
     private boolean waived;
@@ -71,6 +75,7 @@ final class VirtualDeadman {
     Vigil attend(Attendant successor) {
         agent = Optional.of(successor);
         told = isThere() ? vigil : REST;
+        toldFrozenUntil = Optional.empty();
         if (!isThere()) {
             birth.set(clock.nanos() + START);
         }
@@ -89,8 +94,29 @@ final class VirtualDeadman {
         }
     }
 
+    /** Its agent begins, moves or ends an early freeze. */
+    void freezeUntil(long untilNanos) {
+        toldFrozenUntil = Optional.of(untilNanos);
+        if (isThere()) {
+            hearOfEarlyFreeze();
+            if (!killing) {
+                look();
+            }
+        }
+    }
+
+    private void hearOfEarlyFreeze() {
+        mayBeFrozen |= toldFrozenUntil.isPresent() && !toldFrozenUntil.equals(frozenUntil);
+        frozenUntil = toldFrozenUntil;
+    }
+
+    private boolean isFrozenEarly() {
+        return frozenUntil.isPresent() && WatchdogRule.isFrozenEarly(clock.nanos(), frozenUntil.get());
+    }
+
     private void hear() {
         vigil = told;
+        hearOfEarlyFreeze();
         if (waived && isGuarding()) {
             waived = false;
             history.note(new Happening.DeadlineWaived(instance, false));
@@ -107,7 +133,11 @@ final class VirtualDeadman {
     /** Its agent is gone. One that has nothing to guard ends then, too. */
     void hungUp() {
         agent = Optional.empty();
-        if (vigil instanceof Vigil.Rest) {
+        endIfIdle();
+    }
+
+    private void endIfIdle() {
+        if (agent.isEmpty() && vigil instanceof Vigil.Rest && !mayBeFrozen) {
             end();
         }
     }
@@ -125,6 +155,7 @@ final class VirtualDeadman {
     /** It ends, or the host goes down. */
     void end() {
         vigil = UNWATCHED;
+        frozenUntil = Optional.empty();
         killing = false;
         mayBeFrozen = false;
         timer.unset();
@@ -155,7 +186,7 @@ final class VirtualDeadman {
         }
         if (WatchdogRule.at(clock.nanos(), vigil, true) == WatchdogRule.KILL) {
             killServer();
-        } else {
+        } else if (!isFrozenEarly()) {
             postgres.freeze(false);
         }
     }
@@ -163,7 +194,12 @@ final class VirtualDeadman {
     private void look() {
         var now = clock.nanos();
         var rule = WatchdogRule.at(now, vigil, false);
-        if (rule == WatchdogRule.LET_RUN) {
+        if (rule == WatchdogRule.LET_RUN && isFrozenEarly()) {
+            mayBeFrozen = true;
+            postgres.freeze(true);
+            var next = now + WatchdogRule.AGENT_GOES_FIRST_NANOS;
+            timer.set(vigil instanceof Vigil.Guard guard ? Math.clamp(guard.untilNanos(), now + 1, next) : next);
+        } else if (rule == WatchdogRule.LET_RUN) {
             letRun();
         } else if (!postgres.isRunning()) {
             agent.ifPresentOrElse(_ -> timer.set(now + BETWEEN_LOOKS), this::end);
@@ -186,6 +222,7 @@ final class VirtualDeadman {
         if (mayBeFrozen) {
             mayBeFrozen = false;
             postgres.freeze(false);
+            endIfIdle();
         }
     }
 

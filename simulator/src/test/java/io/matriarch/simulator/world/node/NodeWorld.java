@@ -68,7 +68,8 @@ final class NodeWorld {
     }
 
     private Node node(InstanceId instance, NodeAddress address, VirtualPostgres server) {
-        return new Node(instance, address, time, chance, calibration, network, server, etcd, history);
+        return new Node(
+                instance, address, time, chance, calibration, network, server, etcd, _ -> Optional.empty(), history);
     }
 
     private Optional<Node> at(NodeAddress address) {

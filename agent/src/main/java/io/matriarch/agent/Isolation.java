@@ -1,0 +1,244 @@
+package io.matriarch.agent;
+
+import io.matriarch.agent.rest.MemberProbe;
+import io.matriarch.failover.internal.FailoverDelay;
+import io.matriarch.lease.LeaderLease.Acquisition;
+import io.matriarch.lease.LeaderLease.Recording;
+import io.matriarch.lease.LeaderLease.Renewal;
+import io.matriarch.protocol.agent.Assignment.Lead;
+import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.internal.host.MemberStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The early freeze (ADR 67): a primary that reaches no member, no etcd and no orchestrator is frozen just before {@code pg_failover_delay}
+ * ends. It limits stale answers, and is no fence. Times are monotonic nanoseconds.
+ *
+ * @param contactNanos when a member's host, etcd or an orchestrator last answered
+ * @param round the last round of probes
+ * @param unansweredNanos when the last round began that no member answered, if that was after the last contact
+ * @param frozenUntil when the watchdog ends the early freeze by itself
+ * @param watchdogPrepared whether this agent has given the watchdog an order of that kind
+ */
+record Isolation(
+        long contactNanos,
+        Round round,
+        Optional<Long> unansweredNanos,
+        Optional<Long> frozenUntil,
+        boolean watchdogPrepared) {
+
+    private static final Duration SHORTEST_DELAY = Duration.ofSeconds(2);
+
+    /** After {@code wal_receiver_timeout} a standby no longer tells the decider when it last heard the primary. */
+    private static final Duration LONGEST_DELAY = Duration.ofSeconds(12);
+
+    /** How long before the end of the delay the primary is frozen. */
+    private static final Duration HEAD_START = Duration.ofMillis(500);
+
+    /** Two heartbeat writes, so a healthy primary probes nothing. */
+    private static final Duration SILENCE = Duration.ofSeconds(1);
+
+    private static final Duration ROUND = Duration.ofMillis(500);
+
+    /** An older round was followed by a stall of this agent, and the network may be back. */
+    private static final Duration EVIDENCE_LIFE = ROUND.multipliedBy(3);
+
+    /** @param pending how many members' results are outstanding */
+    record Round(long id, long sentNanos, int pending) {}
+
+    static Isolation none(long now) {
+        return new Isolation(now, new Round(0, now, 0), Optional.empty(), Optional.empty(), false);
+    }
+
+    boolean isFrozen() {
+        return frozenUntil.isPresent();
+    }
+
+    /** Runs in every step, after {@link WriteDeadline#update}. */
+    static void pursue(Turn turn) {
+        if (turn.isolation.isFrozen()) {
+            whileFrozen(turn);
+        }
+        var delay = delay(turn);
+        if (delay.isPresent() && !turn.isolation.watchdogPrepared) {
+            // A watchdog of 0.5.0 is replaced now, and a new one continues a server that a lost one has left frozen.
+            order(turn, Optional.empty());
+        }
+        if (!turn.isolation.isFrozen()) {
+            if (delay.isEmpty()
+                    || !turn.isDue(turn.isolation.contactNanos + SILENCE.toNanos())
+                    || !isReplaceable(turn)) {
+                return;
+            }
+            if (isIsolatedFor(turn, delay.get().minus(HEAD_START))) {
+                order(turn, Optional.of(latestEnd(turn)));
+                ServerNews.frozen(turn);
+            }
+        }
+        probe(turn);
+    }
+
+    private static void whileFrozen(Turn turn) {
+        if (turn.server.deadline().isFrozen() || !turn.server.mayWrite()) {
+            order(turn, Optional.empty());
+        } else if (turn.isolation.frozenUntil.filter(turn::hasCome).isPresent()) {
+            thaw(turn);
+        } else if (!turn.isolation.frozenUntil.equals(Optional.of(latestEnd(turn)))) {
+            order(turn, Optional.of(latestEnd(turn)));
+        }
+    }
+
+    /** An agent that runs has replaced the early freeze with that of the write deadline by then. */
+    private static long latestEnd(Turn turn) {
+        return WriteDeadline.latestNanos(turn) + turn.config.lease().margin().toNanos();
+    }
+
+    /** Empty unless the server is a primary that a failover would fence by detaching its standbys, after a delay. */
+    private static Optional<Duration> delay(Turn turn) {
+        if (!WriteDeadline.mayFreeze(turn) || turn.server.deadline().isFrozen() || !waitsForStandbys(turn)) {
+            return Optional.empty();
+        }
+        return Optional.of(FailoverDelay.of(turn.config.settings()))
+                .filter(delay -> delay.compareTo(SHORTEST_DELAY) >= 0)
+                .map(delay -> delay.compareTo(LONGEST_DELAY) < 0 ? delay : LONGEST_DELAY);
+    }
+
+    /** With the empty set in force, a failover is refused or waits for the lease. */
+    private static boolean waitsForStandbys(Turn turn) {
+        return turn.acknowledging
+                .recordedFor(turn.pledge.accepted())
+                .map(stored -> !stored.record().inForce().contains(StandbySet.NONE))
+                .orElseGet(() -> turn.pledge.waiver().isPresent() && !WriteDeadline.isOnlyMember(turn));
+    }
+
+    private static boolean isReplaceable(Turn turn) {
+        return !turn.config.paused().orElse(false)
+                && !turn.config.keepsHandsOff()
+                && others(turn).stream().anyMatch(Isolation::isPromotable);
+    }
+
+    private static boolean isPromotable(Member member) {
+        return member.mayLead()
+                && !member.patroni().nofailover()
+                && !member.status().equals(Optional.of(MemberStatus.SORTS_DIFFERENTLY));
+    }
+
+    /** Silence alone may be this agent's own stall. So a recent round must have failed, and etcd must have had time to answer. */
+    private static boolean isIsolatedFor(Turn turn, Duration time) {
+        return turn.isDue(turn.isolation.contactNanos + time.toNanos())
+                && turn.server.isUp()
+                && hasFailedToReachMembers(turn)
+                && turn.isDue(turn.server.deadline().awakeSince() + SILENCE.toNanos());
+    }
+
+    private static boolean hasFailedToReachMembers(Turn turn) {
+        return turn.isolation
+                .unansweredNanos
+                .filter(sent -> !turn.hasCome(sent + EVIDENCE_LIFE.toNanos()))
+                .isPresent();
+    }
+
+    private static void probe(Turn turn) {
+        var own = turn.isolation;
+        if (own.round.pending > 0 || !turn.isDue(own.round.sentNanos + ROUND.toNanos())) {
+            return;
+        }
+        var members = others(turn);
+        var round = new Round(turn.nextId(), turn.now, members.size());
+        turn.isolation =
+                new Isolation(own.contactNanos, round, own.unansweredNanos, own.frozenUntil, own.watchdogPrepared);
+        members.forEach(member -> turn.act(new Action.ProbeMember(round.id, member, ROUND)));
+        askOrchestrators(turn);
+    }
+
+    private static void askOrchestrators(Turn turn) {
+        turn.channels.stream()
+                .filter(channel -> channel != Input.DECIDER_CHANNEL)
+                .forEach(channel -> turn.send(channel, new FromAgent.AssignmentRequested()));
+    }
+
+    /** Whether a round of probes needs a lease renewal to go with it. The regular one may come too late. */
+    static boolean needsRenewal(Turn turn) {
+        var sent = turn.isolation.round.sentNanos;
+        return sent - turn.isolation.contactNanos > 0 && sent - turn.holding.calledNanos() > 0;
+    }
+
+    private static List<Member> others(Turn turn) {
+        return turn.config.members().stream()
+                .filter(member -> !member.instance().equals(turn.config.instance()))
+                .toList();
+    }
+
+    // Answers
+
+    static void probed(Turn turn, Input.MemberProbed probed) {
+        var own = turn.isolation;
+        if (probed.id() != own.round.id) {
+            return;
+        }
+        var round = new Round(own.round.id, own.round.sentNanos, own.round.pending - 1);
+        var failed = round.pending == 0 && round.sentNanos - own.contactNanos > 0;
+        turn.isolation = new Isolation(
+                own.contactNanos,
+                round,
+                failed ? Optional.of(round.sentNanos) : own.unansweredNanos,
+                own.frozenUntil,
+                own.watchdogPrepared);
+        switch (probed.result()) {
+            case MemberProbe.Result.NoAnswer() -> {}
+            case MemberProbe.Result.Accepted accepted when isOfThisEpoch(turn, accepted) -> confirmed(turn);
+            case MemberProbe.Result.Accepted _, MemberProbe.Result.Unknown() -> reached(turn);
+        }
+    }
+
+    /** The REST port has no login, so a later epoch there ends nothing. */
+    private static boolean isOfThisEpoch(Turn turn, MemberProbe.Result.Accepted accepted) {
+        return turn.pledge.assignment().orElse(null) instanceof Lead lead
+                && lead.epoch().equals(accepted.epoch())
+                && lead.system().equals(Optional.of(accepted.system()));
+    }
+
+    static void etcdAnswered(Turn turn, LeaseAnswer answer) {
+        switch (answer) {
+            case LeaseAnswer.Renewed(Renewal.Renewed _), LeaseAnswer.Acquired(Acquisition.Taken _) -> confirmed(turn);
+            case LeaseAnswer.Renewed(Renewal.Unknown _),
+                    LeaseAnswer.Acquired(Acquisition.Unknown _),
+                    LeaseAnswer.Recorded(Recording.Unknown _),
+                    LeaseAnswer.LagRecorded _,
+                    LeaseAnswer.Released _ -> {}
+            case LeaseAnswer.Renewed _, LeaseAnswer.Acquired _, LeaseAnswer.Recorded _ -> reached(turn);
+        }
+    }
+
+    /** The primary is not isolated. That prevents an early freeze and does not end one, because a successor may exist. */
+    static void reached(Turn turn) {
+        var own = turn.isolation;
+        turn.isolation = new Isolation(turn.now, own.round, Optional.empty(), own.frozenUntil, own.watchdogPrepared);
+    }
+
+    /** A member, etcd or a decider has answered, and knows of no later epoch. */
+    static void confirmed(Turn turn) {
+        reached(turn);
+        if (turn.isolation.isFrozen() && WriteDeadline.mayFreeze(turn)) {
+            thaw(turn);
+        }
+    }
+
+    // The watchdog
+
+    /** An overdue heartbeat write stays overdue, because W6 relies on that. */
+    private static void thaw(Turn turn) {
+        order(turn, Optional.empty());
+        ServerNews.thawed(turn);
+    }
+
+    private static void order(Turn turn, @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Long> until) {
+        var own = turn.isolation;
+        turn.isolation = new Isolation(own.contactNanos, own.round, own.unansweredNanos, until, true);
+        turn.act(new Action.FreezeUntil(until.orElse(turn.now)));
+    }
+}

@@ -1,0 +1,271 @@
+package io.matriarch.simulator.invariant.internal.lease;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.fault.FaultArea;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.Trouble;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.internal.scene.Checker;
+import io.matriarch.simulator.invariant.internal.scene.Scene;
+import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.Waivers;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The promises of ADR 67. With a failover delay of 2 s or more, an isolated primary does not run beside its successor, and an isolation within
+ * the delay ends nothing. No other primary is frozen early. A freeze under a waiver is an early one, because the write deadline ends the waiver.
+ */
+public final class IsolatedPrimariesFreeze implements Checker {
+
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+    /** How long the effects of a fault may outlast it, as a connection backs off or a standby catches up. */
+    private static final long AFTERMATH = 30 * SECOND;
+
+    /** The agents need a moment to hear of a pause. */
+    private static final long PAUSE_KNOWN = 3 * SECOND;
+
+    private final Scene scene;
+    private final Waivers waivers;
+    private final Verdicts verdicts;
+    private final Duration rto;
+    private final Map<InstanceId, Long> frozenEarly = new TreeMap<>();
+    private long aloneSince = Scene.NEVER;
+
+    public IsolatedPrimariesFreeze(Scene scene, Waivers waivers, Verdicts verdicts, Duration rto) {
+        this.scene = scene;
+        this.waivers = waivers;
+        this.verdicts = verdicts;
+        this.rto = rto;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        switch (happening) {
+            case Happening.BecameWritable became -> {
+                if (frozenEarly.containsKey(became.instance()) && isKnownToBeReplaced(became.instance())) {
+                    violated(
+                            atNanos,
+                            "%s is thawed although all members have a later epoch".formatted(became.instance()));
+                }
+                freezeEnded(atNanos, became.instance());
+                scene.writable().stream()
+                        .filter(other -> !other.equals(became.instance()))
+                        .forEach(other -> {
+                            runsBeside(atNanos, other, became.instance());
+                            runsBeside(atNanos, became.instance(), other);
+                        });
+            }
+            case Happening.CeasedToBeWritable(var instance, var why)
+            when why.equals(Happening.CeasedToBeWritable.FROZEN) -> froze(atNanos, instance);
+            case Happening.StandbysRecorded(var record, var _) ->
+                aloneSince = record.current().isEmpty() ? Math.min(aloneSince, atNanos) : Scene.NEVER;
+            case Happening.DeadlineWaived(var instance, var waived) -> {
+                if (!waived) {
+                    freezeEnded(atNanos, instance);
+                }
+            }
+            case Happening.ServerEnded(var instance, var _) -> {
+                freezeEnded(atNanos, instance);
+                requireNoBlip(atNanos, "PostgreSQL of %s has ended".formatted(instance));
+            }
+            case Happening.EventPersisted(var _, var _, var _, RevocationStarted _) ->
+                requireNoBlip(atNanos, "a failover has begun");
+            default -> {}
+        }
+    }
+
+    private void runsBeside(long atNanos, InstanceId isolated, InstanceId successor) {
+        var cut = scene.troubles().felt(atNanos, 0).stream()
+                .filter(trouble -> trouble.fault() instanceof Fault.NodeCutOff && trouble.hits(isolated))
+                .findFirst();
+        if (cut.isPresent() && delayNanos() >= 2 * SECOND && isOnlyCause(cut.get(), isolated, atNanos)) {
+            violated(atNanos, "%s is isolated and still answers, beside %s".formatted(isolated, successor));
+        }
+    }
+
+    /** Whether its standbys heard it until the cut, and its agent and watchdog have run since. */
+    private boolean isOnlyCause(Trouble cut, InstanceId isolated, long atNanos) {
+        return cut.beganNanos() >= scene.builtNanos()
+                && scene.troubles().orders().stream().allMatch(order -> order.atNanos() < scene.builtNanos())
+                && scene.agentSinceNanos(isolated)
+                        .filter(since -> since < cut.beganNanos() - SECOND)
+                        .isPresent()
+                && scene.troubles().felt(atNanos, atNanos - cut.beganNanos() + AFTERMATH).stream()
+                        .allMatch(trouble -> trouble.equals(cut) || sparesReplication(trouble.fault()));
+    }
+
+    private static boolean sparesReplication(Fault fault) {
+        return fault instanceof Fault.CutFromOrchestrators
+                || fault instanceof Fault.CutFromEtcd
+                || fault instanceof Fault.CutFromClients
+                || fault.kind().area() == FaultArea.ORCHESTRATOR;
+    }
+
+    /** Where only the network has failed, so that no agent or orchestrator is behind the times. */
+    private boolean isKnownToBeReplaced(InstanceId instance) {
+        return !scene.writable().isEmpty()
+                && scene.troubles().all().stream()
+                        .allMatch(trouble ->
+                                trouble.hits(instance) && trouble.fault().kind().area() == FaultArea.NETWORK)
+                && scene.journal().stream()
+                        .flatMap(state -> state.instances().keySet().stream())
+                        .filter(member -> !member.equals(instance))
+                        .allMatch(member -> scene.pledgedBy(instance).isBefore(scene.pledgedBy(member)));
+    }
+
+    private void froze(long atNanos, InstanceId instance) {
+        if (waivers.isWaived(instance)) {
+            frozenEarly.put(instance, atNanos);
+            objection(atNanos, instance)
+                    .ifPresent(why -> violated(atNanos, "%s was frozen early although %s".formatted(instance, why)));
+        } else if (wasAloneUntilAMomentAgo(atNanos, instance)) {
+            violated(atNanos, "%s was frozen early although it commits alone".formatted(instance));
+        }
+    }
+
+    /** It has lost its standbys' hosts, and was cut off less than half a lease ago. */
+    private boolean wasAloneUntilAMomentAgo(long atNanos, InstanceId instance) {
+        var cutAfter = atNanos - rto.toNanos() / 6;
+        return aloneSince < cutAfter
+                && scene.troubles().all().stream()
+                        .allMatch(trouble -> trouble.hits(instance)
+                                ? trouble.fault() instanceof Fault.NodeCutOff && trouble.beganNanos() > cutAfter
+                                : trouble.fault() instanceof Fault.HostCrashed);
+    }
+
+    private Optional<String> objection(long atNanos, InstanceId instance) {
+        if (delayNanos() < 2 * SECOND) {
+            return Optional.of("pg_failover_delay is less than 2 s");
+        }
+        if (isPausedSinceBeforeTheFaults(atNanos)) {
+            return Optional.of("the cluster is paused");
+        }
+        if (hasNone(atNanos, 2 * SECOND, IsolatedPrimariesFreeze::mayHideMembers)) {
+            return Optional.of("it reaches a member");
+        }
+        if (hasNone(atNanos, AFTERMATH, trouble -> mayHideEtcd(trouble, instance))) {
+            return Optional.of("it reaches etcd");
+        }
+        return Optional.of("it reaches an orchestrator")
+                .filter(_ -> hasNone(atNanos, AFTERMATH, trouble -> mayHideOrchestrators(trouble, instance)));
+    }
+
+    private boolean isPausedSinceBeforeTheFaults(long atNanos) {
+        var troubles = scene.troubles().all();
+        return scene.journal().filter(ClusterState::paused).isPresent()
+                && !troubles.isEmpty()
+                && troubles.getFirst().fault() instanceof Fault.Pause
+                && troubles.getFirst().isFelt(atNanos, 0)
+                && troubles.stream()
+                        .skip(1)
+                        .allMatch(later ->
+                                later.beganNanos() - troubles.getFirst().beganNanos() >= PAUSE_KNOWN);
+    }
+
+    private boolean hasNone(long atNanos, long graceNanos, Predicate<Trouble> kind) {
+        return scene.troubles().felt(atNanos, graceNanos).stream().noneMatch(kind);
+    }
+
+    private static boolean mayHideMembers(Trouble trouble) {
+        var fault = trouble.fault();
+        return isGeneral(fault)
+                || fault instanceof Fault.NodeCutOff
+                || fault instanceof Fault.NodeHalfCutOff
+                || fault instanceof Fault.CutFromPeers
+                || fault instanceof Fault.HostCrashed
+                || fault instanceof Fault.PowerLost
+                || fault instanceof Fault.DataLost
+                || fault instanceof Fault.MachineStalled;
+    }
+
+    private static boolean mayHideEtcd(Trouble trouble, InstanceId primary) {
+        var fault = trouble.fault();
+        return isGeneral(fault)
+                || isCutOff(trouble, primary)
+                || fault instanceof Fault.CutFromEtcd
+                || fault.kind().area() == FaultArea.ETCD;
+    }
+
+    private static boolean mayHideOrchestrators(Trouble trouble, InstanceId primary) {
+        var fault = trouble.fault();
+        return isGeneral(fault)
+                || isCutOff(trouble, primary)
+                || fault instanceof Fault.CutFromOrchestrators
+                || (fault.kind().area() == FaultArea.NODE && trouble.hits(primary))
+                || fault.kind().area() == FaultArea.ORCHESTRATOR;
+    }
+
+    private static boolean isCutOff(Trouble trouble, InstanceId primary) {
+        return trouble.hits(primary)
+                && (trouble.fault() instanceof Fault.NodeCutOff || trouble.fault() instanceof Fault.NodeHalfCutOff);
+    }
+
+    private static boolean isGeneral(Fault fault) {
+        return fault instanceof Fault.NetworkLossy || fault instanceof Fault.NetworkSlow;
+    }
+
+    /** It ends a moment after a blip, and with the write deadline at the latest, also without an agent. */
+    private void freezeEnded(long atNanos, InstanceId instance) {
+        var since = frozenEarly.remove(instance);
+        if (since == null) {
+            return;
+        }
+        blip().filter(cut -> atNanos - cut.endedNanos() > SECOND / 2)
+                .ifPresent(_ -> violated(atNanos, "%s stayed frozen after its network was back".formatted(instance)));
+        if (atNanos - since > rto.toNanos() / 2
+                && hasNone(atNanos, atNanos - since, IsolatedPrimariesFreeze::mayProlongAFreeze)) {
+            violated(atNanos, "the early freeze of %s has outlasted its write deadline".formatted(instance));
+        }
+    }
+
+    /** The watchdog or its clock stops, or an agent that wakes gets a new deadline. */
+    private static boolean mayProlongAFreeze(Trouble trouble) {
+        var fault = trouble.fault();
+        return fault instanceof Fault.DeadmanKilled
+                || fault instanceof Fault.MachineStalled
+                || fault instanceof Fault.ClockRate
+                || fault instanceof Fault.AgentFrozen;
+    }
+
+    private void requireNoBlip(long atNanos, String what) {
+        if (atNanos < scene.healedNanos() && blip().isPresent()) {
+            violated(atNanos, what + " after an isolation within pg_failover_delay");
+        }
+    }
+
+    /** The only fault so far but for those of orchestrators, if it is an isolation that has ended within the delay. */
+    private Optional<Trouble> blip() {
+        var faults = scene.troubles().all().stream()
+                .filter(trouble -> !(trouble.fault() instanceof Fault.OrchestratorsDown))
+                .toList();
+        return faults.stream()
+                .findFirst()
+                .filter(cut -> faults.size() == 1
+                        && cut.fault() instanceof Fault.NodeCutOff
+                        && cut.beganNanos() >= scene.builtNanos()
+                        && delayNanos() >= 2 * SECOND
+                        && cut.endedNanos() - cut.beganNanos() <= delayNanos());
+    }
+
+    private long delayNanos() {
+        return scene.journal()
+                .filter(ClusterState::isQuorum)
+                .flatMap(state -> state.settings().declared(NamedSetting.FAILOVER_DELAY))
+                .flatMap(NamedSetting.FAILOVER_DELAY.parser())
+                .orElse(Duration.ZERO)
+                .toNanos();
+    }
+
+    private void violated(long atNanos, String what) {
+        verdicts.violated(Invariant.ISOLATED_PRIMARIES_FREEZE, atNanos, what);
+    }
+}
