@@ -48,7 +48,7 @@ class DebtsAreInheritedTest {
 
     /** A has counted others, and B is told to lead. */
     private static Story told(Optional<Epoch> held) {
-        var quorum = new Assignment.Quorum(NEXT, Optional.empty(), held);
+        var quorum = new Assignment.Quorum(NEXT, Optional.empty(), held, Optional.empty());
         return Story.inQuorumMode()
                 .happens(new Happening.EpochRecorded(new Epoch(1), A.value(), 8))
                 .happens(recorded(OF_A))
