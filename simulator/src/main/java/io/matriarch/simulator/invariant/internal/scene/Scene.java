@@ -141,7 +141,10 @@ public final class Scene {
         }
     }
 
-    /** Once the journal has all of the agents' decisions, its order counts: an event of an orchestrator may precede them there. */
+    /**
+     * Once the journal has all of the agents' decisions, its order counts: an event of an orchestrator may precede them there. A replaced journal
+     * imports them too, but the agents do not decide by it.
+     */
     public void followJournal(Happening happening) {
         if (happening instanceof Happening.AgentDecided(var _, var entry)) {
             toImport += entry.events().size();
@@ -150,7 +153,7 @@ public final class Scene {
             asWritten = (asWritten == null ? ClusterState.unknown(journal.name()) : asWritten).evolve(event);
             if (copies > 0) {
                 toImport--;
-                if (--copies == 0 && toImport == 0) {
+                if (--copies == 0 && toImport == 0 && !replaced) {
                     journal = asWritten;
                 }
             } else if (event instanceof AgentDecisionsImported imported) {

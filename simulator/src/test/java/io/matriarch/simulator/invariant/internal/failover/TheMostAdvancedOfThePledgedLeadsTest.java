@@ -4,9 +4,13 @@ import static io.matriarch.simulator.invariant.Story.A;
 import static io.matriarch.simulator.invariant.Story.B;
 import static io.matriarch.simulator.invariant.Story.C;
 
+import io.matriarch.protocol.agent.LoggedDecision;
+import io.matriarch.protocol.cluster.LogPosition;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
@@ -16,6 +20,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Story;
 import java.util.List;
@@ -38,6 +43,23 @@ class TheMostAdvancedOfThePledgedLeadsTest {
     void noticesThatAnotherHadMore() {
         decides(revoked(BOTH).pledges(B, 2).pledges(C, 2), B, pledged(B, 2, 100), pledged(C, 2, 200))
                 .violates(RULE, "any 1 of pg-test-2, pg-test-3 may have acknowledged more");
+    }
+
+    @Test
+    void takesNoTimelineFromAReplacedJournalThatImportsTheAgentsDecisions() {
+        decides(besideAJournalLedByB(), C, pledged(B, 2, 100), pledged(C, 2, 200)).keeps(RULE);
+        decides(besideAJournalLedByB(), B, pledged(B, 2, 100), pledged(C, 2, 200))
+                .violates(RULE, "any 1 of pg-test-2, pg-test-3 may have acknowledged more");
+    }
+
+    private static Story besideAJournalLedByB() {
+        var other = Story.ofAWholeCluster().failsOver(A, B, 2, 50);
+        var story = revoked(BOTH).pledges(B, 2).pledges(C, 2);
+        var decided = new InstanceJoined(C, new Timeline(1), "streaming", story.now());
+        return story.happens(new Happening.JournalReplaced(story.journal().size(), other.state()))
+                .happens(new Happening.AgentDecided(1, new LoggedDecision(C, story.now(), Optional.empty(), List.of(decided))))
+                .persists(new AgentDecisionsImported(C, new LogPosition(1, 1), 1, story.now(), story.now()))
+                .persists(decided);
     }
 
     @Test
