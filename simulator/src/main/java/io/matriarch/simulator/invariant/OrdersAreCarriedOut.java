@@ -128,6 +128,8 @@ final class OrdersAreCarriedOut implements Checker {
         } else if (event instanceof InstanceTaskFailed failed && turns.contains(failed.operation())) {
             left = failed.instance();
         } else if (event instanceof RolloutStarted || event instanceof RolloutAbandoned) {
+            // A restart that is still running belongs to the rollout that began it.
+            turns.clear();
             left = null;
         } else if (event instanceof RolloutCompleted completed
                 && left != null

@@ -113,6 +113,31 @@ class OrdersAreCarriedOutTest {
     }
 
     @Test
+    void holdsAFailedRestartOnlyAgainstTheRolloutThatBeganIt() {
+        restartFailsInSecondRollout(false).keeps(RULE);
+        restartFailsInSecondRollout(true).violates(RULE, "the restart of pg-test-2 failed");
+    }
+
+    private static Story restartFailsInSecondRollout(boolean beganIt) {
+        var story = wanting(new Fault.ParametersChanged());
+        var first = story.operation();
+        var second = story.operation();
+        var restart = new InstanceTaskStarted(story.operation(), B, TaskKind.RESTART, story.now())
+                .because("the change of shared_buffers requires a restart");
+        story.persists(new RolloutStarted(first, List.of("shared_buffers"), story.now()));
+        if (!beganIt) {
+            story.persists(restart);
+        }
+        story.persists(new RolloutAbandoned(first, "superseded", story.now()))
+                .persists(new RolloutStarted(second, List.of("shared_buffers"), story.now()));
+        if (beganIt) {
+            story.persists(restart);
+        }
+        return story.persists(new InstanceTaskFailed(restart.operation(), B, "its agent is unreachable", story.now()))
+                .persists(new RolloutCompleted(second, List.of(), story.now()));
+    }
+
+    @Test
     void noticesParametersThatCountAsEverywhereThoughSomebodyWaitsForARestart() {
         var server = Story.server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), 100);
         var pending = new TreeMap<>(Map.of("shared_buffers", "128MB"));

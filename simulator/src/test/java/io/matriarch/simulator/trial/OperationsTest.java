@@ -143,6 +143,13 @@ class OperationsTest {
                 .containsExactly(1, 0, 1);
     }
 
+    @Test
+    void aRolloutCompletesWithoutAMemberThatWasLostInTheRestartOfAnEarlierOne() {
+        assertThat(eventsOf("rollout-outlives-a-restart-of-its-predecessor"))
+                .map(event -> event.getClass().getSimpleName())
+                .containsSubsequence("RolloutAbandoned", "RolloutStarted", "InstanceTaskFailed", "RolloutCompleted");
+    }
+
     private static List<ClusterEvent> eventsOf(String regression) {
         var stored = Corpus.named(regression).orElseThrow();
         var events = new ArrayList<ClusterEvent>();
