@@ -9,6 +9,7 @@ import io.matriarch.cluster.internal.common.MembershipProgress;
 import io.matriarch.cluster.internal.host.HostProgress;
 import io.matriarch.cluster.internal.journal.AdoptionProgress;
 import io.matriarch.cluster.internal.journal.FoundCluster;
+import io.matriarch.cluster.internal.rollout.RolloutOperation;
 import io.matriarch.cluster.internal.rollout.RolloutProgress;
 import io.matriarch.cluster.internal.rotation.RotationProgress;
 import io.matriarch.cluster.internal.site.SiteProgress;
@@ -87,12 +88,19 @@ public final class ClusterReactions {
         };
     }
 
-    /** Jobs keep their deadlines while another operation holds up everything else. */
+    /** Jobs, a rotation and a rollout keep their deadlines while another operation or a lost primary holds up everything else. */
     private Reaction ofOrchestrator() {
         var reaction = MajorUpgradeProgress.react(state, seen, now, ids)
                 .or(() -> ofSite(state, seen, now, ids, SiteProgress::events))
                 .orElseGet(this::besideSiteSwitch);
-        return reaction.events().isEmpty() && !ClusterCondition.isCalm(state)
+        if (!reaction.events().isEmpty()) {
+            return reaction;
+        }
+        var expired = RotationProgress.expired(state, seen, now).or(() -> RolloutOperation.expired(state, seen, now));
+        if (expired.isPresent()) {
+            return new Reaction(List.of(expired.get()), reaction.needs());
+        }
+        return !ClusterCondition.isCalm(state)
                 ? new Reaction(IntegrityProgress.ofJobs(state, seen, now), reaction.needs())
                 : reaction;
     }

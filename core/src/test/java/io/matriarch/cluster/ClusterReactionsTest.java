@@ -33,6 +33,8 @@ import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.RolloutAbandoned;
+import io.matriarch.protocol.event.RolloutStarted;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
@@ -571,6 +573,16 @@ class ClusterReactionsTest {
         scene.onTimeline(1, 7).react();
         assertThat(scene.recorded()).last().isInstanceOf(LeaderRecovered.class);
         assertThat(scene.state().leader().orElseThrow().timeline()).isEqualTo(new Timeline(7));
+    }
+
+    @Test
+    void abortsARolloutAtItsDeadlineAlsoWithoutAPrimary() {
+        var scene = aCluster().paused().hostVanishes(1);
+        scene.happened(new RolloutStarted(new OperationId("rollout"), List.of("shared_buffers"), scene.now()));
+        assertThat(scene.after(Duration.ofSeconds(299)).react().state().rollout()).isPresent();
+
+        assertThat(scene.after(Duration.ofSeconds(1)).react().recorded())
+                .hasAtLeastOneElementOfType(RolloutAbandoned.class);
     }
 
     @Test

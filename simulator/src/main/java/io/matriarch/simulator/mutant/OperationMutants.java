@@ -47,7 +47,13 @@ final class OperationMutants {
                         "a task waits for a lost host beyond its deadline",
                         "task-loses-its-host",
                         Invariant.NO_OPERATION_STUCK,
-                        Mutation.alwaysReturn("cluster.TaskProgress#expired", Constants.NO_ONE)));
+                        Mutation.alwaysReturn("cluster.TaskProgress#expired", Constants.NO_ONE)),
+                mutant(
+                        "rotation-waits-for-its-primary",
+                        "a password rotation waits for a lost primary beyond its deadline",
+                        "rotation-loses-an-irreplaceable-primary",
+                        Invariant.NO_OPERATION_STUCK,
+                        Mutation.alwaysReturn("cluster.internal.rotation.RotationProgress#expired", Constants.EMPTY)));
     }
 
     private static Mutant mutant(String name, String wrong, String plan, Invariant expected, Mutation mutation) {

@@ -6,10 +6,14 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.common.MemberNames;
+import io.matriarch.failover.Observations;
 import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Rollout;
+import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.RestartScope;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,6 +23,15 @@ public record RolloutOperation(DecisionContext context, Rollout rollout) impleme
 
     public static Stream<RolloutOperation> in(DecisionContext context) {
         return context.state().rollout().stream().map(rollout -> new RolloutOperation(context, rollout));
+    }
+
+    /** Aborts a rollout at its deadline while the primary is suspected. {@link RolloutProgress} is not asked then. */
+    public static Optional<ClusterEvent> expired(ClusterState state, Observations seen, Instant now) {
+        return state.rollout()
+                .filter(_ -> state.suspicion().isPresent() && state.change().isEmpty())
+                .filter(rollout -> new RolloutOperation(DecisionContext.preview(state, seen, now), rollout).isDue(now))
+                .map(rollout -> rollout.abandoned(
+                        "the primary is unhealthy (timed out after %d minutes)".formatted(RolloutProgress.PATIENCE.toMinutes()), now));
     }
 
     @Override

@@ -57,7 +57,7 @@ public record RotationOperation(DecisionContext context, PasswordRotation.Step s
                         since,
                         "the primary to change the passwords, and the agents to confirm",
                         deadline,
-                        "it ends without the standbys that have not confirmed")
+                        "it ends without the standbys that have not confirmed, or is aborted unless the primary has")
                 : new Progress(
                         "distributing",
                         since,
@@ -68,11 +68,16 @@ public record RotationOperation(DecisionContext context, PasswordRotation.Step s
 
     @Override
     public Optional<Ending> abort() {
-        var outcome = step.switched()
+        return Optional.of(Ending.atOnce("nothing; " + outcome(), abandoned(Ending.BY_OPERATOR)));
+    }
+
+    PasswordRotationAbandoned abandoned(String why) {
+        return new PasswordRotationAbandoned(id(), why + "; " + outcome(), context.now());
+    }
+
+    private String outcome() {
+        return step.switched()
                 ? "the new passwords stay, and the agents go on applying them"
                 : "no password was changed";
-        return Optional.of(Ending.atOnce(
-                "nothing; " + outcome,
-                new PasswordRotationAbandoned(id(), Ending.BY_OPERATOR + "; " + outcome, context.now())));
     }
 }

@@ -113,6 +113,17 @@ public final class RotationProgress {
                         .next(leader.instance(), rotation.isDue(now), now));
     }
 
+    /** Aborts a rotation that {@link #event} has not ended by its deadline, because the primary is unhealthy or has not confirmed. */
+    public static Optional<ClusterEvent> expired(ClusterState state, Observations seen, Instant now) {
+        return state.rotation().flatMap(PasswordRotation::running).isEmpty()
+                ? Optional.empty()
+                : RotationOperation.in(DecisionContext.preview(state, seen, now))
+                        .filter(rotation -> rotation.isDue(now))
+                        .findFirst()
+                        .map(rotation -> rotation.abandoned(
+                                "the primary is unhealthy or has not confirmed within %d s".formatted(TIMEOUT.toSeconds())));
+    }
+
     private Optional<ClusterEvent> next(InstanceId primary, boolean overdue, Instant now) {
         var pending = state.instances().keySet().stream()
                 .filter(id -> !hasConfirmed(id))

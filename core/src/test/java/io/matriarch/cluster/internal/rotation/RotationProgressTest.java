@@ -19,6 +19,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.testing.Scene;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -81,6 +82,29 @@ class RotationProgressTest {
 
         muchLater(scene).withParameters(1, report(scene, failure)).react();
         assertThat(last(scene)).isInstanceOf(PasswordRotationAbandoned.class);
+        assertThat(scene.state().rotation().orElseThrow().step().switched()).isTrue();
+    }
+
+    @Test
+    void itsDeadlineHoldsWithoutAPrimary() {
+        var scene = aCluster().paused().commanded(ROTATE).hostVanishes(1);
+        assertThat(last(scene.after(RotationProgress.TIMEOUT.minusSeconds(1)).react()))
+                .isInstanceOf(PasswordRotationStarted.class);
+
+        assertThat(last(scene.after(Duration.ofSeconds(1)).react()))
+                .isInstanceOfSatisfying(
+                        PasswordRotationAbandoned.class,
+                        end -> assertThat(end.reason()).contains("primary", "no password was changed"));
+    }
+
+    @Test
+    void theNewPasswordsStayIfThePrimaryNeverConfirmsThem() {
+        var scene = confirm(aCluster().commanded(ROTATE), 1, 2, 3);
+
+        assertThat(last(confirm(muchLater(scene), 2)))
+                .isInstanceOfSatisfying(
+                        PasswordRotationAbandoned.class,
+                        end -> assertThat(end.reason()).contains("the new passwords stay"));
         assertThat(scene.state().rotation().orElseThrow().step().switched()).isTrue();
     }
 
