@@ -227,6 +227,20 @@ class DrainTest {
         assertThat(scene.recorded()).noneMatch(LeaderSuspected.class::isInstance);
     }
 
+    @Test
+    void aRestartAfterACrashHoldsNoClientOfTheRecoveredPrimary() {
+        scene.postgresCrashes(1, "0/3000500")
+                .after(Duration.ofMillis(50))
+                .cutOffStandbyAt(2, "0/3000400")
+                .cutOffStandbyAt(3, "0/3000400")
+                .react();
+        scene.after(Duration.ofSeconds(1)).primaryAt(1, "0/3000600").withClients(1, BUSY).react();
+
+        assertThat(scene.state().suspicion()).isEmpty();
+        assertThat(member(1).task()).isPresent();
+        assertThat(order(1)).isEmpty();
+    }
+
     private void afterCheckpoint(Phase phase) {
         scene.workEnded(1, operation(), Optional.empty());
         reports(1, phase);

@@ -175,7 +175,7 @@ final class Evolution {
                 beginTask(
                         state.but().restartOrdered().build(),
                         e.leader(),
-                        new InstanceTask(e.operation(), TaskKind.RESTART, e.at()));
+                        InstanceTask.restartAfterCrash(e.operation(), e.at()));
             case FailoverDeferred e ->
                 state.but()
                         .standstill(new Standstill(e.code(), e.reason(), e.at()))
@@ -530,7 +530,7 @@ final class Evolution {
     }
 
     private static ClusterState onTaskStarted(ClusterState state, InstanceTaskStarted e) {
-        var next = beginTask(state, e.instance(), new InstanceTask(e.operation(), e.kind(), e.at(), e.restoration()));
+        var next = beginTask(state, e.instance(), new InstanceTask(e.operation(), e.kind(), e.at(), e.restoration(), Optional.empty()));
         return e.kind() == TaskKind.RESTART
                 ? next.but()
                         .rollout(rollout -> rollout.takes(e.instance(), e.operation(), e.at()))

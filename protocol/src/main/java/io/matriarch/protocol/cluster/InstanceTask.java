@@ -12,15 +12,16 @@ import java.util.Optional;
  *
  * @param operation the id by which the agent knows whether it did this already
  * @param restoration what a restore is to make
+ * @param afterCrash true for the restart of a crashed primary, which has no clients to drain; absent otherwise
  */
 public record InstanceTask(
         OperationId operation,
         TaskKind kind,
         Instant startedAt,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Restoration> restoration) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Restoration> restoration,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> afterCrash) {
 
-    /** Any but a restore. */
-    public InstanceTask(OperationId operation, TaskKind kind, Instant startedAt) {
-        this(operation, kind, startedAt, Optional.empty());
+    static InstanceTask restartAfterCrash(OperationId operation, Instant startedAt) {
+        return new InstanceTask(operation, TaskKind.RESTART, startedAt, Optional.empty(), Optional.of(true));
     }
 }

@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ScheduleCreated;
@@ -184,8 +185,15 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
                         .isPresent();
     }
 
+    /** The primary can be healthy again before its agent reports the end of the restart. A task that 0.5.0 has stored is not marked. */
     private boolean isCrashRestart() {
-        return suspicion().filter(Suspicion::restartOrdered).isPresent();
+        return suspicion().filter(Suspicion::restartOrdered).isPresent()
+                || context.state()
+                        .instance(instance)
+                        .flatMap(InstanceState::task)
+                        .filter(task -> task.operation().equals(operation))
+                        .flatMap(InstanceTask::afterCrash)
+                        .orElse(false);
     }
 
     private Optional<Suspicion> suspicion() {
