@@ -63,7 +63,10 @@ public final class Quarantine {
                 tail.removeLast();
             }
             files.directory(directory);
-            var needed = tail.size() * segmentBytes + SPARE_BYTES;
+            var needed = SPARE_BYTES;
+            for (var file : tail) {
+                needed += Files.size(file);
+            }
             var free = Files.getFileStore(directory).getUsableSpace();
             if (free < needed) {
                 return new Outcome.Failed("not enough disk space to quarantine the diverged WAL: " + needed
@@ -136,18 +139,35 @@ public final class Quarantine {
     private static List<Path> tail(Path wal, Timeline timeline, Lsn fork, long segmentBytes) throws IOException {
         var first = segmentName(timeline, fork, segmentBytes).substring(TIMELINE_DIGITS);
         var history = TimelineHistory.fileName(timeline);
+        var ended = timelinesEndedBefore(fork, wal.resolve(history), timeline);
         var tail = new ArrayList<Path>();
         try (var entries = Files.newDirectoryStream(wal)) {
             for (var entry : entries) {
                 var name = entry.getFileName().toString();
                 var isSegment = name.matches("[0-9A-F]{24}(\\.partial)?");
                 if (name.equals(history)
-                        || (isSegment && name.substring(TIMELINE_DIGITS).compareTo(first) >= 0)) {
+                        || (isSegment && name.substring(TIMELINE_DIGITS).compareTo(first) >= 0
+                                && !ended.contains(name.substring(0, TIMELINE_DIGITS)))) {
                     tail.add(entry);
                 }
             }
         }
         return tail.stream().sorted().toList();
+    }
+
+    /**
+     * The ancestors that have no WAL from {@code fork} on, as they are written in file names. Each promotion copies the current segment to the new
+     * timeline, so all of them may have a file for the segment of the fork. None if the history cannot be read.
+     */
+    private static List<String> timelinesEndedBefore(Lsn fork, Path history, Timeline timeline) {
+        try {
+            return TimelineHistory.parse(timeline, Files.readString(history)).ancestors().stream()
+                    .filter(ancestor -> !ancestor.leftAt().isAtLeast(fork))
+                    .map(ancestor -> "%08X".formatted(ancestor.timeline().value()))
+                    .toList();
+        } catch (IOException | IllegalArgumentException missingOrDamaged) {
+            return List.of();
+        }
     }
 
     /** The name of the WAL file that holds a position. */

@@ -67,4 +67,37 @@ class QuarantineIT {
             }
         }
     }
+
+    @Test
+    void leavesOutTheSegmentsOfTimelinesThatEndedBeforeTheFork() throws IOException {
+        try (var herd = Herd.streaming(2)) {
+            herd.member(1).execute("CREATE TABLE t (a text)");
+            for (var timeline = 1; timeline <= 4; timeline++) {
+                var from = 2 - timeline % 2;
+                var old = herd.member(from);
+                var next = herd.member(3 - from);
+                old.query(INSERT);
+                var rows = Integer.toString(timeline);
+                Eventually.within(
+                        Duration.ofSeconds(20),
+                        () -> next.query("SELECT count(*) FROM t").equals(rows));
+                Herd.assertDone(next.server().promote(Duration.ofSeconds(10)));
+                Herd.assertDone(next.server().converge());
+                next.execute("CHECKPOINT");
+                old.query(INSERT);
+                var segment = old.query("SELECT pg_walfile_name(pg_current_wal_lsn())");
+                Herd.assertDone(old.server().kill());
+
+                Herd.assertDone(old.server().rewindTo(next.asUpstream()));
+                Herd.assertDone(old.server().startStandby(next.asUpstream()));
+                herd.awaitStreaming(from, 3 - from);
+
+                var wal = old.report().quarantined().orElseThrow();
+                assertThat(wal.contents().orElseThrow().commits()).isEqualTo(1);
+                assertThat(Path.of(wal.directory()).toFile().list((_, name) -> name.matches("[0-9A-F]{24}.*")))
+                        .contains(segment)
+                        .allMatch(name -> name.startsWith(segment.substring(0, Quarantine.TIMELINE_DIGITS)));
+            }
+        }
+    }
 }
