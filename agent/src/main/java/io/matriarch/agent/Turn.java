@@ -293,11 +293,11 @@ final class Turn {
                 .or(() -> isVouchedFor() ? Optional.of(pledge.accepted()) : Optional.empty());
     }
 
-    /** How long it may still accept writes without another proof. That it may no longer is told when it comes to that. */
+    /** What is left of its lease; without one, of what others have vouched for. The end of either is reported at once. */
     Duration authorityLeft() {
         var lease = holding.isValidAt(now) ? holding.untilNanos() - now : 0;
         var vouched = vouchedUntil().map(until -> until - now).orElse(0L);
-        var left = Math.max(lease, vouched);
+        var left = lease > 0 ? lease : vouched;
         if (left <= 0) {
             return Duration.ZERO;
         }

@@ -325,6 +325,10 @@ final class ChangeProgress {
         if (!isWell) {
             return abandon(change, "the primary is no longer healthy");
         }
+        var withoutEtcd = lease(change).obstacle();
+        if (withoutEtcd.isPresent()) {
+            return abandon(change, withoutEtcd.get());
+        }
         var checkpoint = seen.node(change.from()).word().flatMap(word -> word.outcomeOf(change.operation()));
         var awaitsCheckpoint = checkpoint.isEmpty() && !drain(change).cannotCheckpoint();
         if (awaitsCheckpoint || !drain(change).allowsStop()) {
@@ -356,6 +360,11 @@ final class ChangeProgress {
             return abandon(change, change.to() + " has " + damage.get().sentence());
         }
         if (Streaming.isConfirmedNow(state, seen, change.to(), now)) {
+            if (!lease(change).allowsStop()) {
+                return now.isBefore(deadline(change))
+                        ? Reaction.none()
+                        : abandon(change, change.from() + " cannot renew its lease in etcd");
+            }
             var events = drain(change)
                     .then(
                             List.of(new SwitchoverPrepared(change.operation(), change.from(), now)),
@@ -376,6 +385,10 @@ final class ChangeProgress {
         return new Drain(DecisionContext.preview(state, seen, now), change.operation(), change.from());
     }
 
+    private SwitchoverLease lease(LeadershipChange.Switchover change) {
+        return new SwitchoverLease(DecisionContext.preview(state, seen, now), change);
+    }
+
     private Reaction onDemotion(LeadershipChange.Switchover change) {
         if (hasPartedFromTheLeader(change)) {
             return abandonParted(change);
@@ -392,20 +405,9 @@ final class ChangeProgress {
         if (end.isPresent()) {
             return Reaction.of(new SwitchoverLeaderStopped(change.operation(), change.from(), end.get(), now));
         }
-        if (seen.key() instanceof LeaderKey.Absent) {
-            if (!node.isAttached()) {
-                return abandon(change, "the primary became unreachable before its demotion completed");
-            }
-            // One that has ended says so at once when it gives the key back, or is still reading its WAL.
-            var readsWal = node.word()
-                    .filter(_ -> node.reportedAfter(now.minus(timings.silence())))
-                    .flatMap(AgentReport::activity)
-                    .filter(activity -> activity.what().equals(AgentReport.Activity.FINDING_END_OF_WAL))
-                    .isPresent();
-            if (!readsWal
-                    && !now.isBefore(seen.keySince().plus(timings.silence().multipliedBy(2)))) {
-                return abandon(change, "the primary's lease has expired and its PostgreSQL has not exited");
-            }
+        var expiry = lease(change).expiry();
+        if (expiry.isPresent()) {
+            return abandon(change, expiry.get());
         }
         return now.isBefore(deadline(change))
                 ? Reaction.none()

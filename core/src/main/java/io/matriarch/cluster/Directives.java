@@ -90,7 +90,9 @@ final class Directives {
         return drain.order()
                 .filter(_ -> successor.equals(SitePair.LINK)
                         ? new SiteProgress(context).isReadyToStop()
-                        : Streaming.isConfirmedNow(context.state(), context.seen(), successor, context.now()));
+                        : Streaming.isConfirmedNow(context.state(), context.seen(), successor, context.now()))
+                .filter(_ -> !(context.state().change().orElse(null) instanceof LeadershipChange.Switchover change)
+                        || new SwitchoverLease(context, change).allowsStop());
     }
 
     /** Whether the journal has ended the task or the removal for which that work was sent. */

@@ -2,6 +2,7 @@ package io.matriarch.failover;
 
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
@@ -133,6 +134,26 @@ final class Confirmation {
     /** In its own epoch it may go on; after an abandoned change its agent has accepted a higher one and needs the next. */
     boolean isInCurrentEpoch() {
         return leader.epoch().equals(state.epoch());
+    }
+
+    /**
+     * Whether a healthy primary stays in its own epoch for now. It could not acquire the leader key for the next, and would stop accepting writes.
+     * No member has heard of the aborted change, so none needs the next epoch.
+     */
+    boolean awaitsEtcd() {
+        var mayLackEtcd = !seen.isHeldBy(leader.instance())
+                || seen.node(leader.instance())
+                        .word()
+                        .flatMap(AgentReport::appeal)
+                        .filter(appeal -> !appeal.withdrawn())
+                        .isPresent();
+        return mayLackEtcd
+                && !state.isStandby()
+                && !followsAbortedPromotion(state)
+                && !leader.epoch().isBefore(seen.recordedEpoch())
+                && state.instances().keySet().stream()
+                        .flatMap(id -> seen.node(id).report().stream())
+                        .noneMatch(report -> leader.epoch().isBefore(report.accepted()));
     }
 
     private Optional<StandbySet> standbysUnder(InstanceId next) {

@@ -241,6 +241,47 @@ class DrainTest {
         assertThat(order(1)).isEmpty();
     }
 
+    @Test
+    void aSwitchoverFromAPrimaryWithoutALeaseIsRefused() {
+        assertThat(scene.leaseRunsOut().decide(SWITCHOVER))
+                .isInstanceOfSatisfying(
+                        Decision.Refused.class,
+                        refused -> assertThat(refused.refusal().sentence()).contains("cannot renew its lease"));
+    }
+
+    @Test
+    void aSwitchoverWaitsForEtcdAndHoldsNoClient() {
+        scene.commanded(SWITCHOVER).etcdFallsSilent();
+        afterCheckpoint(Phase.DRAINED);
+        assertThat(order(1)).isEmpty();
+        assertThat(last()).isInstanceOf(SwitchoverStarted.class);
+
+        scene.leaderKeyHeldBy(1, scene.state().leader().orElseThrow().epoch()).react();
+        assertThat(last()).isInstanceOf(SwitchoverPrepared.class);
+    }
+
+    @Test
+    void aSwitchoverWaitsForALeaseThatOutlastsTheDemotion() {
+        scene.commanded(SWITCHOVER).workEnded(1, operation(), Optional.empty());
+        scene.withClients(1, new ClientsReport(EXPORT, Optional.of(new ClientsReport.Progress(operation(), Phase.DRAINED))));
+        scene.after(Duration.ofSeconds(5)).standbyAt(2, "0/3000000").react();
+        assertThat(order(1)).isEmpty();
+        assertThat(last()).isInstanceOf(SwitchoverStarted.class);
+
+        reports(1, Phase.DRAINED);
+        assertThat(last()).isInstanceOf(SwitchoverPrepared.class);
+    }
+
+    @Test
+    void aSwitchoverIsAbortedBeforeTheDemotionIfItsSuccessorHasLostEtcd() {
+        scene.commanded(SWITCHOVER).outOfReachOfEtcd(2);
+        afterCheckpoint(Phase.DRAINED);
+
+        assertThat(scene.recorded())
+                .anyMatch(SwitchoverAbandoned.class::isInstance)
+                .noneMatch(SwitchoverPrepared.class::isInstance);
+    }
+
     private void afterCheckpoint(Phase phase) {
         scene.workEnded(1, operation(), Optional.empty());
         reports(1, phase);

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param accepted the highest epoch the agent has accepted
  * @param postgres the server
  * @param heldEpoch set while the agent holds the leader key, and for which epoch
- * @param authority how long it may still accept writes without another keepalive; zero when it holds no key
+ * @param authority what is left of its lease; once that has run out, how long standbys or failsafe acknowledgements let it accept writes
  * @param activity long work under way
  * @param outcomes the last works that were performed, newest last
  * @param pledged set while it is certain that the server acknowledges nothing to a primary of a lower epoch than this, and never

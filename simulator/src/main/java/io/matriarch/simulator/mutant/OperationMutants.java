@@ -53,7 +53,13 @@ final class OperationMutants {
                         "a password rotation waits for a lost primary beyond its deadline",
                         "rotation-loses-an-irreplaceable-primary",
                         Invariant.NO_OPERATION_STUCK,
-                        Mutation.alwaysReturn("cluster.internal.rotation.RotationProgress#expired", Constants.EMPTY)));
+                        Mutation.alwaysReturn("cluster.internal.rotation.RotationProgress#expired", Constants.EMPTY)),
+                mutant(
+                        "switchover-without-a-lease",
+                        "a switchover stops a primary whose lease has expired",
+                        "switchover-from-a-quorum-primary-without-etcd",
+                        Invariant.NO_OPERATION_STUCK,
+                        Mutation.alwaysReturn("cluster.internal.common.PrimaryLease#lasts", Constants.TRUE)));
     }
 
     private static Mutant mutant(String name, String wrong, String plan, Invariant expected, Mutation mutation) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.InstanceHealthChanged;
+import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.corpus.Corpus;
 import io.matriarch.simulator.history.Happening;
@@ -14,13 +15,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster in durability mode async, and most of etcd is gone for a minute. */
+/** etcd is gone for most of a minute, for the whole cluster or for its primary. */
 class WithoutEtcdTest {
 
     private final List<Long> failovers = new ArrayList<>();
     private final List<String> ailments = new ArrayList<>();
     private long etcdBackNanos;
+    private boolean demoted;
 
     @Test
     void writesGoOnAndNobodyIsPromoted() {
@@ -55,6 +59,22 @@ class WithoutEtcdTest {
                 .satisfies(outage -> assertThat(outage.total()).isLessThan(Duration.ofSeconds(3)));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "switchover-from-a-quorum-primary-without-etcd",
+                "switchover-from-a-primary-in-failsafe-mode",
+                "lease-nearly-over-before-a-switchover",
+                "lease-ends-in-a-switchover",
+                "etcd-lost-before-the-demotion"
+            })
+    void aSwitchoverDoesNotStopAPrimaryWithoutEtcd(String plan) {
+        var result = run(plan);
+        assertThat(result.violations()).isEmpty();
+        assertThat(demoted).isFalse();
+        assertThat(result.outages()).isEmpty();
+    }
+
     private TrialResult run(String name) {
         var plan = Corpus.named(name).orElseThrow();
         try (var trial = new Trial(AkkaRuntime.create())) {
@@ -66,6 +86,7 @@ class WithoutEtcdTest {
     private void heard(long atNanos, Happening happening) {
         switch (happening) {
             case Happening.EventPersisted(var _, var _, var _, FailoverStarted _) -> failovers.add(atNanos);
+            case Happening.EventPersisted(var _, var _, var _, SwitchoverPrepared _) -> demoted = true;
             case Happening.EventPersisted(var _, var _, var _, InstanceHealthChanged health) ->
                 health.ailment().ifPresent(ailments::add);
             case Happening.FaultEnded ended

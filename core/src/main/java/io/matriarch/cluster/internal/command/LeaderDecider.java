@@ -3,6 +3,7 @@ package io.matriarch.cluster.internal.command;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.NeededStandbys;
+import io.matriarch.cluster.internal.common.PrimaryLease;
 import io.matriarch.cluster.internal.journal.AdoptionProgress;
 import io.matriarch.cluster.internal.journal.EarlierData;
 import io.matriarch.failover.CandidateRanking;
@@ -45,6 +46,13 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
             return new Decision.Refused(new Refusal.NotReady(
                     state.name(),
                     "its leader %s is unhealthy; use `matriarch failover` instead".formatted(leader.instance())));
+        }
+        if (!state.isStandby()
+                && !new PrimaryLease(new DecisionContext(state, seen, now, ids), leader.instance()).isRenewed()) {
+            return new Decision.Refused(new Refusal.NotReady(
+                    state.name(),
+                    "its primary %s cannot renew its lease, so it could be stopped before its last WAL is shipped; restore its connection to etcd"
+                            .formatted(leader.instance())));
         }
         var ranking = rank(leader, SWITCHOVER_LAG_BYTES, true);
         var chosen = choose(ranking, command.candidate());

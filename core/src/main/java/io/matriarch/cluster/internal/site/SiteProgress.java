@@ -1,6 +1,7 @@
 package io.matriarch.cluster.internal.site;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.common.PrimaryLease;
 import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
@@ -160,7 +161,9 @@ public final class SiteProgress {
 
     /** Whether this site is healthy, and the other one has little WAL left to replay. */
     public boolean isReadyToStop() {
-        return view.isSteady() && new SiteChecks(view).ofLink().isEmpty();
+        return view.isSteady()
+                && new PrimaryLease(context, view.leader()).allowsStop()
+                && new SiteChecks(view).ofLink().isEmpty();
     }
 
     private List<ClusterEvent> afterDrain(SiteSwitch running, ClusterEvent next) {

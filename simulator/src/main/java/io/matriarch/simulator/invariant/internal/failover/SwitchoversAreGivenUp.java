@@ -27,7 +27,7 @@ import java.util.TreeMap;
  * An operator's wish costs clients nothing where it cannot be had. A switchover is given up, so that a failover can begin or the leader goes on:
  * <ul>
  *   <li>when its leader accepts no writes any more before it was told to stop;
- *   <li>when its successor does not stream by then;
+ *   <li>when its successor does not stream by then, or the leader has lost the leader key;
  *   <li>when the leader has not stopped in time after that, or nobody holds the leader key any more.
  * </ul>
  * And it goes on as soon as the leader has said that it has stopped, by whatever clock.
@@ -82,6 +82,7 @@ public final class SwitchoversAreGivenUp implements Checker {
         } else if (happening instanceof EventPersisted persisted) {
             if (persisted.event() instanceof SwitchoverPrepared) {
                 underWay.ifPresent(switchover -> judgeSuccessor(atNanos, switchover));
+                underWay.ifPresent(switchover -> judgeLease(atNanos, switchover));
             }
             stepNanos = atNanos;
             writtenNanos = atNanos;
@@ -105,6 +106,14 @@ public final class SwitchoversAreGivenUp implements Checker {
                     atNanos,
                     "%s is demoted for a switchover to %s, which is not streaming"
                             .formatted(switchover.from(), switchover.to()));
+        }
+    }
+
+    private void judgeLease(long atNanos, Switchover switchover) {
+        if (scene.holder().isEmpty()
+                && atNanos - scene.keyChangedNanos() > NOTICED_NANOS
+                && scene.troubles().felt(atNanos, TAKEOVER_NANOS).stream().noneMatch(SwitchoversAreGivenUp::keepsSilent)) {
+            violated(atNanos, "%s is demoted for a switchover without a lease".formatted(switchover.from()));
         }
     }
 

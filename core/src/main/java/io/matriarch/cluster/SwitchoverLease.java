@@ -1,0 +1,64 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.common.PrimaryLease;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.cluster.LeadershipChange;
+import java.util.Optional;
+
+/** What a switchover needs of etcd: the primary's lease has to outlast its demotion, and the successor has to acquire the leader key. */
+record SwitchoverLease(DecisionContext context, LeadershipChange.Switchover change) {
+
+    /** Why the switchover is aborted while the primary still serves. */
+    Optional<String> obstacle() {
+        var seen = context.seen();
+        if (primary().needsFailsafeMode()) {
+            return Optional.of(change.from() + " cannot renew its lease in etcd");
+        }
+        if (!seen.isHeldBy(change.from())
+                && context.hasLasted(seen.keySince(), context.timings().lease().ttl())) {
+            return Optional.of(
+                    seen.key() instanceof LeaderKey.Unknown(var why)
+                            ? "etcd is unreachable: " + why
+                            : change.from() + " no longer holds the leader key");
+        }
+        return seen.node(change.to())
+                .word()
+                .flatMap(AgentReport::ailment)
+                .filter(AgentReport.Ailment.OUT_OF_REACH_OF_ETCD::equals)
+                .map(ailment -> change.to() + " " + ailment.words());
+    }
+
+    /** Until this holds the primary serves, and its clients are not held. */
+    boolean allowsStop() {
+        return primary().allowsStop();
+    }
+
+    private PrimaryLease primary() {
+        return new PrimaryLease(context, change.from());
+    }
+
+    /** Why the switchover is aborted when the leader key is gone, and the primary has not stopped. */
+    Optional<String> expiry() {
+        if (!(context.seen().key() instanceof LeaderKey.Absent)) {
+            return Optional.empty();
+        }
+        var primary = context.seen().node(change.from());
+        if (!primary.isAttached()) {
+            return Optional.of("the primary became unreachable before its demotion completed");
+        }
+        var now = context.now();
+        var silence = context.timings().silence();
+        // One that has ended says so at once when it gives the key back, or is still reading its WAL.
+        var readsWal = primary.word()
+                .filter(_ -> primary.reportedAfter(now.minus(silence)))
+                .flatMap(AgentReport::activity)
+                .filter(activity -> activity.what().equals(AgentReport.Activity.FINDING_END_OF_WAL))
+                .isPresent();
+        return readsWal
+                        || now.isBefore(context.seen().keySince().plus(silence.multipliedBy(2)))
+                ? Optional.empty()
+                : Optional.of("the primary's lease has expired and its PostgreSQL has not exited");
+    }
+}
