@@ -56,8 +56,7 @@ record SwitchoverLease(DecisionContext context, LeadershipChange.Switchover chan
                 .flatMap(AgentReport::activity)
                 .filter(activity -> activity.what().equals(AgentReport.Activity.FINDING_END_OF_WAL))
                 .isPresent();
-        return readsWal
-                        || now.isBefore(context.seen().keySince().plus(silence.multipliedBy(2)))
+        return readsWal || now.isBefore(context.seen().keySince().plus(silence.multipliedBy(2)))
                 ? Optional.empty()
                 : Optional.of("the primary's lease has expired and its PostgreSQL has not exited");
     }

@@ -110,7 +110,9 @@ public final class FailoverPolicy {
 
     /** An abandoned change may have left a higher epoch behind: then the leader is confirmed in the next. */
     private Assessment whenWell() {
-        return confirmation.isInCurrentEpoch() || !seen.node(leader.instance()).isAttached() || confirmation.awaitsEtcd()
+        return confirmation.isInCurrentEpoch()
+                        || !seen.node(leader.instance()).isAttached()
+                        || confirmation.awaitsEtcd()
                 ? new Assessment.Nothing()
                 : confirmation.ofPrimary(
                         List.of(LeaderEvidence.leaderKey(seen, now)),

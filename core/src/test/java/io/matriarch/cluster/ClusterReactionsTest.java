@@ -579,7 +579,8 @@ class ClusterReactionsTest {
     void abortsARolloutAtItsDeadlineAlsoWithoutAPrimary() {
         var scene = aCluster().paused().hostVanishes(1);
         scene.happened(new RolloutStarted(new OperationId("rollout"), List.of("shared_buffers"), scene.now()));
-        assertThat(scene.after(Duration.ofSeconds(299)).react().state().rollout()).isPresent();
+        assertThat(scene.after(Duration.ofSeconds(299)).react().state().rollout())
+                .isPresent();
 
         assertThat(scene.after(Duration.ofSeconds(1)).react().recorded())
                 .hasAtLeastOneElementOfType(RolloutAbandoned.class);

@@ -234,7 +234,10 @@ class DrainTest {
                 .cutOffStandbyAt(2, "0/3000400")
                 .cutOffStandbyAt(3, "0/3000400")
                 .react();
-        scene.after(Duration.ofSeconds(1)).primaryAt(1, "0/3000600").withClients(1, BUSY).react();
+        scene.after(Duration.ofSeconds(1))
+                .primaryAt(1, "0/3000600")
+                .withClients(1, BUSY)
+                .react();
 
         assertThat(scene.state().suspicion()).isEmpty();
         assertThat(member(1).task()).isPresent();
@@ -263,7 +266,8 @@ class DrainTest {
     @Test
     void aSwitchoverWaitsForALeaseThatOutlastsTheDemotion() {
         scene.commanded(SWITCHOVER).workEnded(1, operation(), Optional.empty());
-        scene.withClients(1, new ClientsReport(EXPORT, Optional.of(new ClientsReport.Progress(operation(), Phase.DRAINED))));
+        scene.withClients(
+                1, new ClientsReport(EXPORT, Optional.of(new ClientsReport.Progress(operation(), Phase.DRAINED))));
         scene.after(Duration.ofSeconds(5)).standbyAt(2, "0/3000000").react();
         assertThat(order(1)).isEmpty();
         assertThat(last()).isInstanceOf(SwitchoverStarted.class);

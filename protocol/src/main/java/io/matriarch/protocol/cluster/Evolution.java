@@ -530,7 +530,10 @@ final class Evolution {
     }
 
     private static ClusterState onTaskStarted(ClusterState state, InstanceTaskStarted e) {
-        var next = beginTask(state, e.instance(), new InstanceTask(e.operation(), e.kind(), e.at(), e.restoration(), Optional.empty()));
+        var next = beginTask(
+                state,
+                e.instance(),
+                new InstanceTask(e.operation(), e.kind(), e.at(), e.restoration(), Optional.empty()));
         return e.kind() == TaskKind.RESTART
                 ? next.but()
                         .rollout(rollout -> rollout.takes(e.instance(), e.operation(), e.at()))

@@ -31,7 +31,9 @@ public record RolloutOperation(DecisionContext context, Rollout rollout) impleme
                 .filter(_ -> state.suspicion().isPresent() && state.change().isEmpty())
                 .filter(rollout -> new RolloutOperation(DecisionContext.preview(state, seen, now), rollout).isDue(now))
                 .map(rollout -> rollout.abandoned(
-                        "the primary is unhealthy (timed out after %d minutes)".formatted(RolloutProgress.PATIENCE.toMinutes()), now));
+                        "the primary is unhealthy (timed out after %d minutes)"
+                                .formatted(RolloutProgress.PATIENCE.toMinutes()),
+                        now));
     }
 
     @Override

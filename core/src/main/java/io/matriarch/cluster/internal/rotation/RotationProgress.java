@@ -120,8 +120,8 @@ public final class RotationProgress {
                 : RotationOperation.in(DecisionContext.preview(state, seen, now))
                         .filter(rotation -> rotation.isDue(now))
                         .findFirst()
-                        .map(rotation -> rotation.abandoned(
-                                "the primary is unhealthy or has not confirmed within %d s".formatted(TIMEOUT.toSeconds())));
+                        .map(rotation -> rotation.abandoned("the primary is unhealthy or has not confirmed within %d s"
+                                .formatted(TIMEOUT.toSeconds())));
     }
 
     private Optional<ClusterEvent> next(InstanceId primary, boolean overdue, Instant now) {

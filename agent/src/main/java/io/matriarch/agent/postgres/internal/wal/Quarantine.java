@@ -146,7 +146,8 @@ public final class Quarantine {
                 var name = entry.getFileName().toString();
                 var isSegment = name.matches("[0-9A-F]{24}(\\.partial)?");
                 if (name.equals(history)
-                        || (isSegment && name.substring(TIMELINE_DIGITS).compareTo(first) >= 0
+                        || (isSegment
+                                && name.substring(TIMELINE_DIGITS).compareTo(first) >= 0
                                 && !ended.contains(name.substring(0, TIMELINE_DIGITS)))) {
                     tail.add(entry);
                 }

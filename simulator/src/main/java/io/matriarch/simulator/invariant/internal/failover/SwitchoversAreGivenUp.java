@@ -112,7 +112,8 @@ public final class SwitchoversAreGivenUp implements Checker {
     private void judgeLease(long atNanos, Switchover switchover) {
         if (scene.holder().isEmpty()
                 && atNanos - scene.keyChangedNanos() > NOTICED_NANOS
-                && scene.troubles().felt(atNanos, TAKEOVER_NANOS).stream().noneMatch(SwitchoversAreGivenUp::keepsSilent)) {
+                && scene.troubles().felt(atNanos, TAKEOVER_NANOS).stream()
+                        .noneMatch(SwitchoversAreGivenUp::keepsSilent)) {
             violated(atNanos, "%s is demoted for a switchover without a lease".formatted(switchover.from()));
         }
     }

@@ -47,7 +47,8 @@ class TheMostAdvancedOfThePledgedLeadsTest {
 
     @Test
     void takesNoTimelineFromAReplacedJournalThatImportsTheAgentsDecisions() {
-        decides(besideAJournalLedByB(), C, pledged(B, 2, 100), pledged(C, 2, 200)).keeps(RULE);
+        decides(besideAJournalLedByB(), C, pledged(B, 2, 100), pledged(C, 2, 200))
+                .keeps(RULE);
         decides(besideAJournalLedByB(), B, pledged(B, 2, 100), pledged(C, 2, 200))
                 .violates(RULE, "any 1 of pg-test-2, pg-test-3 may have acknowledged more");
     }
@@ -57,7 +58,8 @@ class TheMostAdvancedOfThePledgedLeadsTest {
         var story = revoked(BOTH).pledges(B, 2).pledges(C, 2);
         var decided = new InstanceJoined(C, new Timeline(1), "streaming", story.now());
         return story.happens(new Happening.JournalReplaced(story.journal().size(), other.state()))
-                .happens(new Happening.AgentDecided(1, new LoggedDecision(C, story.now(), Optional.empty(), List.of(decided))))
+                .happens(new Happening.AgentDecided(
+                        1, new LoggedDecision(C, story.now(), Optional.empty(), List.of(decided))))
                 .persists(new AgentDecisionsImported(C, new LogPosition(1, 1), 1, story.now(), story.now()))
                 .persists(decided);
     }
