@@ -52,7 +52,7 @@ final class TwoHostsSystemIT {
                                 .replace(
                                         "vars:\n",
                                         "vars:\n        pg_sync_strict: false\n        pg_sync_node_count: 1\n"
- + "        pg_failover_delay: 3s\n"));
+                                                + "        pg_failover_delay: 3s\n"));
         try (var connection = ServiceClients.connect(lab.url(lab.hosts().getFirst()), lab.login());
                 var statement = connection.createStatement()) {
             statement.execute(WriteLedger.TABLE);
@@ -130,7 +130,9 @@ final class TwoHostsSystemIT {
                     "a write after the loss of " + what,
                     () -> ledger.firstAfter(lost).isPresent());
             if (wasPrimary) {
-                assertThat(host.ask("select 1")).as("the isolated primary beside its successor").isEmpty();
+                assertThat(host.ask("select 1"))
+                        .as("the isolated primary beside its successor")
+                        .isEmpty();
             }
             host.crash();
             var outage = Duration.ofNanos(ledger.firstAfter(lost).orElseThrow().acknowledgedAt() - began);
