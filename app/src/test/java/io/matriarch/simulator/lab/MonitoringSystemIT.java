@@ -273,6 +273,10 @@ final class MonitoringSystemIT {
         lab.crash(1);
         lab.crash(stray);
         monitor.fires(shop, "OperationOverdue");
+        var inventory = lab.files().inventory();
+        lab.files().write(inventory, AdoptionLab.read(inventory).replace("pg_rpo: 0", "pg_sync_strict: false"));
+        shop.run("apply", inventory.toString(), "--no-wait");
+        monitor.fires(shop, "PrimaryAlone");
         lab.boot(stray);
         lab.crash(primary);
         monitor.fires(shop, "FailoverRefused", "ClusterWithoutLeader", "ServiceLeadsNowhere");
