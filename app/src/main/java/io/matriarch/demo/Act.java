@@ -6,7 +6,6 @@ import io.matriarch.installation.InstallationFailure;
 import io.matriarch.installation.Time.Moment;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverCompleted;
-import io.matriarch.protocol.event.FailoverDeferred;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -19,9 +18,6 @@ import java.util.Optional;
 final class Act {
 
     private static final Duration LIMIT = Duration.ofSeconds(2 * DemoFiles.RTO_SECONDS + 60);
-    private static final String WHY_WAIT =
-            "the primary may only be out of reach for a moment, so the failover waits for pg_failover_delay. Then the"
-                    + " standbys detach, so that it could complete no commit if it still ran.";
 
     private static final Duration POLL = Duration.ofMillis(25);
 
@@ -39,7 +35,6 @@ final class Act {
     private Told told = Told.NOTHING;
     private boolean isDecided;
     private boolean isHealed;
-    private boolean isExplained;
 
     private Act(Fault fault, Stage stage, Host leader, long nextSequence) {
         this.fault = fault;
@@ -102,7 +97,8 @@ final class Act {
                 narrator.step(
                         "simulating a host failure of primary %s: SIGKILL to all its processes, including sshd and the agent"
                                 .formatted(leader.instance()));
-                narrator.remark("A real host failure sends no TCP resets, so its peers would detect it by timeout.");
+                narrator.remark(
+                        "A real host failure sends no TCP resets, so its failover would first wait 3 s (pg_failover_delay).");
                 narrator.say("");
                 start = stage.time().now();
                 var killed = stage.injection().killHost(leader);
@@ -145,10 +141,6 @@ final class Act {
         }
         if (event instanceof SwitchoverAbandoned abandoned) {
             throw new InstallationFailure("the switchover was aborted: " + abandoned.reason());
-        }
-        if (event instanceof FailoverDeferred deferred && fault == Fault.HOST && !isExplained) {
-            isExplained = true;
-            timeline.add(start.until(deferred.at()), "why wait?", WHY_WAIT, List.of());
         }
     }
 

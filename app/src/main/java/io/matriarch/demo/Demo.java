@@ -150,6 +150,7 @@ final class Demo {
         api.apply(workplace.inventory().toString(), inventory)
                 .steps()
                 .forEach(step -> narrator.remark(step.sentence()));
+        narrator.remark("The inventory has no pg_rpo, so each commit waits for a standby while one keeps up.");
         var progress = new BuildProgress(api, narrator);
         if (!time.await(BUILD_LIMIT, progress::tellWhetherDone)) {
             throw new InstallationFailure("the cluster did not start within " + Narrator.seconds(BUILD_LIMIT));
