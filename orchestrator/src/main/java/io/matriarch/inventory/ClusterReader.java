@@ -6,6 +6,7 @@ import io.matriarch.inventory.internal.member.TagReader;
 import io.matriarch.inventory.internal.member.UpstreamReader;
 import io.matriarch.inventory.internal.member.ZoneReader;
 import io.matriarch.inventory.internal.site.SitePairs;
+import io.matriarch.inventory.internal.variable.Declarations;
 import io.matriarch.inventory.internal.variable.Findings;
 import io.matriarch.inventory.internal.variable.GroupGraph;
 import io.matriarch.inventory.internal.variable.HostVariables;
@@ -45,14 +46,14 @@ final class ClusterReader {
     private final TypedReader reader;
     private final SettingsReader settings;
     private final OwnSettingsReader own;
-    private final HostLookup.Purpose purpose;
+    private final HostLookup lookup;
 
     /**
      * @param infra addresses of the hosts in the group of that name
      */
-    ClusterReader(TypedReader reader, List<String> infra, HostLookup.Purpose purpose) {
+    ClusterReader(TypedReader reader, List<String> infra, HostLookup lookup) {
         this.reader = reader;
-        this.purpose = purpose;
+        this.lookup = lookup;
         settings = new SettingsReader(reader, infra);
         own = new OwnSettingsReader(settings, reader.findings());
     }
@@ -185,14 +186,15 @@ final class ClusterReader {
 
     /** The durability mode depends on the members, so what depends on the mode is checked last. */
     private DeclaredCluster withDefaults(DeclaredCluster read, Identity primary, List<Identity> members) {
-        var cluster =
-                purpose == HostLookup.Purpose.ADOPT ? ChangedDefaults.asFound(read) : ChangedDefaults.applied(read);
+        var state = lookup.stateOf(read.spec().name());
+        var isAdopted = lookup.purpose() == HostLookup.Purpose.ADOPT && !Declarations.isThere(state);
+        var cluster = isAdopted ? ChangedDefaults.asFound(read, state) : ChangedDefaults.applied(read, state);
         var spec = cluster.spec();
-        if (spec.settings().rpoBytes() != 0 && ChangedDefaults.isDeclared(ChangedDefaults.DURABILITY, read)) {
+        if (spec.settings().rpoBytes() != 0 && ChangedDefaults.isDeclared(ChangedDefaults.DURABILITY, read, state)) {
             members.forEach(new TagReader(reader)::noteSyncTagsInAsyncMode);
         }
         new ZoneReader(reader).check(primary.host(), spec.settings(), spec.instances());
-        SyncNotices.add(reader.findings(), primary.host(), spec.settings(), spec.instances());
+        SyncNotices.add(reader.findings(), primary.host(), spec.settings(), ChangedDefaults.members(read, state));
         return cluster;
     }
 

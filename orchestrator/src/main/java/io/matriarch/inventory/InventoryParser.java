@@ -103,7 +103,7 @@ public final class InventoryParser {
         reader.addresses().learn(hosts, lookup.current());
         var etcd = etcdEndpoints(graph.get(), hosts, reader);
         var clusters = new ClusterReader(
-                        reader, List.copyOf(graph.get().hostsOf(INFRA).keySet()), lookup.purpose())
+                        reader, List.copyOf(graph.get().hostsOf(INFRA).keySet()), lookup)
                 .read(hosts, graph.get());
 
         var names = new HostLineReader(reader).read(hosts);

@@ -1,5 +1,6 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.defaults.AsyncServices;
 import io.matriarch.inventory.internal.variable.Findings;
 import io.matriarch.inventory.internal.variable.HostVariables;
 import io.matriarch.inventory.internal.variable.TypedReader;
@@ -39,6 +40,9 @@ final class SyncNotices {
                     .forEach(setting -> notice.accept(setting.key(), "has no effect without quorum mode (pg_rpo: 0)"));
             return;
         }
+        AsyncServices.withoutTarget(settings, instances)
+                .forEach(sentence -> findings.adjusted(
+                        primary.get("pg_services").orElseGet(primary::where), "in quorum mode " + sentence));
         if (policy.strict() && !settings.value(NamedSetting.SYNC_STRICT).orElse(true)) {
             notice.accept(NamedSetting.SYNC_STRICT.key(), "has no effect with pg_cross_zone_sync: require; use prefer");
         }

@@ -98,6 +98,81 @@ final class ChangedDefaultsTest {
     }
 
     @Test
+    void aStandbyThatApplyKeepsCountsAlthoughItIsNotDeclared() {
+        var pair = ApplyPlanTest.running(spec(text("", REPLICA)));
+
+        assertThat(plan(pair, text("")))
+                .hasSize(2)
+                .contains("orders: no changes")
+                .anyMatch(step -> step.contains("orders-2"));
+        assertThat(plan(ofAnEarlierRelease(text("", REPLICA)), text("")))
+                .anyMatch(step -> step.contains("take the default of pg_rpo"));
+        assertThat(cluster(read(text("pg_rpo: 1MB"), knowing(pair)), "orders")
+                        .spec()
+                        .settings()
+                        .value(NamedSetting.KEPT_DEFAULTS))
+                .contains(List.of("pg_rpo"));
+    }
+
+    @Test
+    void aPromotableMembersOwnSynchronousCommitIsADeclaration() {
+        var lowered = ", pg_parameters: { synchronous_commit: off }";
+        var text = text("", REPLICA + lowered);
+
+        assertThat(durability(text)).isEqualTo(ASYNC);
+        assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(spec(text)))).isEmpty();
+        assertThat(durability(text("", REPLICA, "pg_role: offline" + lowered))).isEqualTo(DEFAULT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/async", "/asynchronous", "/async?lag=1MB"})
+    void aServiceForAsynchronousStandbysIsNotEmptiedUnasked(String check) {
+        var service = "pg_services: [ { name: reports, port: 5440, check: '%s' } ]".formatted(check);
+        var text = text(service, REPLICA);
+        var before = ofAnEarlierRelease(text);
+
+        assertThat(outcome(before, text))
+                .isInstanceOfSatisfying(
+                        ApplyPlan.Outcome.Contradicted.class,
+                        refused -> assertThat(refused.errors())
+                                .singleElement()
+                                .asString()
+                                .contains("reports on port 5440 may have no target", "declare pg_rpo"));
+        assertThat(outcome(before, text(service + ", pg_rpo: 0", REPLICA)))
+                .isInstanceOf(ApplyPlan.Outcome.Planned.class);
+        assertThat(accepted(text).notices()).singleElement().asString().contains("may have no target");
+        assertThat(accepted(text(service + ", pg_rpo: 1MB", REPLICA)).notices()).isEmpty();
+
+        var served = text(service, REPLICA, "pg_role: offline, patroni_tags: { nosync: true }");
+        assertThat(outcome(ofAnEarlierRelease(served), served)).isInstanceOf(ApplyPlan.Outcome.Planned.class);
+    }
+
+    @Test
+    void thePlanSaysWhatBecomesOfSynchronousCommit() {
+        var plain = text("", REPLICA);
+        var replayed = text("pg_parameters: { synchronous_commit: remote_apply }", REPLICA);
+
+        assertThat(String.join("\n", plan(ofAnEarlierRelease(plain), plain)))
+                .contains("lowered with ALTER SYSTEM is removed")
+                .doesNotContain("replay");
+        assertThat(plan(ofAnEarlierRelease(replayed), replayed))
+                .anyMatch(step -> step.contains("for its replay, without a limit"));
+    }
+
+    @Test
+    void anAdoptionReadsTheManagedClustersOfItsInventoryWithTheirDefaults() {
+        var text = text("zone: a, pg_cross_zone_sync: prefer", REPLICA + ", zone: b");
+        var both = text.replace(
+                "children: {",
+                "children: { old: { hosts: { 10.2.0.1: { pg_seq: 1, pg_role: primary }, 10.2.0.2: { pg_seq: 2, pg_role: replica } }, vars: { pg_cluster: old } },");
+
+        var inventory = read(both, knowing(ApplyPlanTest.running(spec(text))).adopting());
+
+        assertThat(durability(cluster(inventory, "orders").spec().settings())).isEqualTo(DEFAULT);
+        assertThat(durability(cluster(inventory, "old").spec().settings())).isEqualTo(ASYNC);
+    }
+
+    @Test
     void aClusterOfAnEarlierReleaseIsToldOfEachDefaultAndGetsItWithTheNextApply() {
         var text = text(POOLS, REPLICA);
         var before = ofAnEarlierRelease(text);
@@ -168,10 +243,17 @@ final class ChangedDefaultsTest {
     }
 
     private static ClusterSpec adopted(String text) {
-        var reading = InventoryParser.parse(
-                Inventories.FILE, text, Map.of(), SecretSource.of(new TreeMap<>()), HostLookup.NONE.adopting());
-        return cluster(((InventoryReading.Accepted) reading).inventory(), "orders")
-                .spec();
+        return cluster(read(text, HostLookup.NONE.adopting()), "orders").spec();
+    }
+
+    private static HostLookup knowing(ClusterState state) {
+        return new HostLookup(HostLookup.NONE.resolver(), List.of(state));
+    }
+
+    private static Inventory read(String text, HostLookup lookup) {
+        var reading = InventoryParser.parse(Inventories.FILE, text, Map.of(), SecretSource.of(new TreeMap<>()), lookup);
+        assertThat(reading).isInstanceOf(InventoryReading.Accepted.class);
+        return ((InventoryReading.Accepted) reading).inventory();
     }
 
     private static ClusterState ofAnEarlierRelease(String text) {
@@ -191,7 +273,7 @@ final class ChangedDefaultsTest {
     }
 
     private static ApplyPlan.Outcome outcome(ClusterState state, String text) {
-        return ApplyPlan.of(accepted(text), Map.of(state.name(), state), Map.of(), Instant.EPOCH);
+        return ApplyPlan.of(read(text, knowing(state)), Map.of(state.name(), state), Map.of(), Instant.EPOCH);
     }
 
     private static List<String> plan(ClusterState state, String text) {

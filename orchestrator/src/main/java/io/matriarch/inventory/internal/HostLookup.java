@@ -1,6 +1,7 @@
 package io.matriarch.inventory.internal;
 
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import java.util.Collection;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.function.Function;
  * Where the host names of an inventory get their addresses.
  *
  * @param resolver returns the addresses of each name within a deadline; a name may be missing
- * @param current the clusters whose recorded names count where the resolver has no answer
+ * @param current the clusters whose recorded names count where the resolver has no answer, and whose members count for the defaults
  * @param purpose what becomes of any other cluster of the inventory
  */
 public record HostLookup(
@@ -50,6 +51,14 @@ public record HostLookup(
 
     public HostLookup adopting() {
         return new HostLookup(resolver, current, Purpose.ADOPT);
+    }
+
+    /** What is recorded of that cluster. */
+    public ClusterState stateOf(ClusterName name) {
+        return current.stream()
+                .filter(state -> state.name().equals(name))
+                .findFirst()
+                .orElseGet(() -> ClusterState.unknown(name));
     }
 
     public boolean creates() {

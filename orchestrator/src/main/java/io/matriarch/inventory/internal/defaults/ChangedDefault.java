@@ -18,15 +18,15 @@ public interface ChangedDefault {
     ClusterSettings appliedTo(ClusterSettings settings, List<InstanceSpec> members);
 
     /** What changes for the clients of a cluster that gets it and then has {@code settings}; empty if nothing does. */
-    Optional<String> effect(ClusterSettings settings);
+    Optional<String> effect(ClusterSettings settings, List<InstanceSpec> members);
 
     /** Whether other keys than its own decide the matter. */
-    default boolean isOverruledBy(ClusterSettings settings) {
+    default boolean isOverruledBy(ClusterSettings settings, List<InstanceSpec> members) {
         return false;
     }
 
     /** The harm that it could do to a running cluster that then has {@code settings}. That cluster has to declare the key. */
-    default Optional<String> harm(ClusterSettings settings) {
+    default Optional<String> harm(ClusterSettings settings, List<InstanceSpec> members) {
         return Optional.empty();
     }
 }

@@ -55,23 +55,22 @@ public final class ChangedDefaults {
 
     private ChangedDefaults() {}
 
-    /** The cluster with each default that its inventory leaves open. */
-    public static DeclaredCluster applied(DeclaredCluster cluster) {
+    /** The cluster with each default that its inventory leaves open. {@code state} is what an {@code apply} would find. */
+    public static DeclaredCluster applied(DeclaredCluster cluster, ClusterState state) {
         var settings = cluster.spec().settings();
         for (var change : ALL) {
-            if (!isDeclared(change, cluster)) {
-                settings = change.appliedTo(settings, cluster.spec().instances());
+            if (!isDeclared(change, cluster, state)) {
+                settings = change.appliedTo(settings, members(cluster, state));
             }
         }
-        return asFound(Declarations.with(cluster, settings));
+        return asFound(Declarations.with(cluster, settings), state);
     }
 
     /** The cluster without them, for an adoption. A declared former value looks like an old default, so its key is recorded. */
-    public static DeclaredCluster asFound(DeclaredCluster cluster) {
+    public static DeclaredCluster asFound(DeclaredCluster cluster, ClusterState state) {
         var settings = cluster.spec().settings();
         var kept = ALL.stream()
-                .filter(change -> hasKey(cluster, change.key())
-                        && lacks(change, settings, cluster.spec().instances()))
+                .filter(change -> hasKey(cluster, change.key()) && lacks(change, settings, members(cluster, state)))
                 .map(ChangedDefault::key)
                 .collect(Collectors.joining(","));
         var named = new TreeMap<>(settings.named().orElseGet(TreeMap::new));
@@ -80,9 +79,18 @@ public final class ChangedDefaults {
     }
 
     /** Whether the inventory decides the matter. */
-    public static boolean isDeclared(ChangedDefault change, DeclaredCluster cluster) {
+    public static boolean isDeclared(ChangedDefault change, DeclaredCluster cluster, ClusterState state) {
         return hasKey(cluster, change.key())
-                || change.isOverruledBy(cluster.spec().settings());
+                || change.isOverruledBy(cluster.spec().settings(), members(cluster, state));
+    }
+
+    /** The members after an {@code apply}, which keeps those that the inventory does not declare. */
+    public static List<InstanceSpec> members(DeclaredCluster cluster, ClusterState state) {
+        var kept = state.instances().values().stream()
+                .filter(member -> Declarations.isThere(state)
+                        && cluster.spec().instance(member.id()).isEmpty())
+                .map(InstanceState::spec);
+        return Stream.concat(cluster.spec().instances().stream(), kept).toList();
     }
 
     /** For {@code risk}: a sentence for each default that the cluster may get with its next {@code apply}. */
@@ -93,7 +101,7 @@ public final class ChangedDefaults {
         var kept = settings.value(NamedSetting.KEPT_DEFAULTS).orElse(List.of());
         return ALL.stream()
                 .filter(change -> !kept.contains(change.key()) && lacks(change, settings, members))
-                .flatMap(change -> change.effect(change.appliedTo(settings, members)).stream()
+                .flatMap(change -> change.effect(change.appliedTo(settings, members), members).stream()
                         .map(effect -> "the default of %s waits for the next `matriarch apply`: %s; %s"
                                 .formatted(change.key(), effect, wayBack(change))))
                 .toList();
@@ -102,7 +110,7 @@ public final class ChangedDefaults {
     /** For the plan: a sentence for each default that an existing cluster gets now. */
     public static List<String> planned(DeclaredCluster cluster, ClusterState state) {
         return due(cluster, state)
-                .flatMap(change -> change.effect(cluster.spec().settings()).stream()
+                .flatMap(change -> change.effect(cluster.spec().settings(), members(cluster, state)).stream()
                         .map(effect ->
                                 "take the default of %s: %s; %s".formatted(change.key(), effect, wayBack(change))))
                 .toList();
@@ -111,7 +119,7 @@ public final class ChangedDefaults {
     /** Why an existing cluster does not get a default unasked. */
     public static List<String> refusals(DeclaredCluster cluster, ClusterState state) {
         return due(cluster, state)
-                .flatMap(change -> change.harm(cluster.spec().settings()).stream()
+                .flatMap(change -> change.harm(cluster.spec().settings(), members(cluster, state)).stream()
                         .map(harm -> "the default of %1$s has changed, and with it %2$s; declare %1$s either way; %3$s"
                                 .formatted(change.key(), harm, wayBack(change))))
                 .toList();
@@ -120,13 +128,13 @@ public final class ChangedDefaults {
     private static Stream<ChangedDefault> due(DeclaredCluster cluster, ClusterState state) {
         return ALL.stream()
                 .filter(change -> Declarations.isThere(state)
-                        && !isDeclared(change, cluster)
-                        && !change.appliedTo(state.settings(), cluster.spec().instances())
+                        && !isDeclared(change, cluster, state)
+                        && !change.appliedTo(state.settings(), members(cluster, state))
                                 .equals(state.settings()));
     }
 
     private static boolean lacks(ChangedDefault change, ClusterSettings settings, List<InstanceSpec> members) {
-        return !change.isOverruledBy(settings)
+        return !change.isOverruledBy(settings, members)
                 && !change.appliedTo(settings, members).equals(settings);
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Without {@code pg_rpo}, a cluster is synchronous while a standby can confirm commits, and goes on alone when none can. */
 final class DefaultDurability implements ChangedDefault {
@@ -62,21 +63,38 @@ final class DefaultDurability implements ChangedDefault {
 
     /** Quorum mode would raise a declared {@code synchronous_commit} to {@code on}. */
     @Override
-    public boolean isOverruledBy(ClusterSettings settings) {
+    public boolean isOverruledBy(ClusterSettings settings, List<InstanceSpec> members) {
         return settings.inside()
                         .tuning()
                         .filter(tuning -> tuning.kind() == TuningSpec.Kind.CRIT)
                         .isPresent()
                 || settings.declared(NamedSetting.DEFAULTS).equals(Optional.of("pigsty"))
-                || settings.parameters().entrySet().stream()
-                        .anyMatch(parameter -> parameter.getKey().equalsIgnoreCase("synchronous_commit")
-                                && WITHOUT_STANDBY.contains(parameter.getValue().toLowerCase(Locale.ROOT)));
+                || synchronousCommits(settings, members).anyMatch(WITHOUT_STANDBY::contains);
+    }
+
+    /** The values that are declared for the cluster, and for each member that can become its primary. */
+    private static Stream<String> synchronousCommits(ClusterSettings settings, List<InstanceSpec> members) {
+        return Stream.concat(
+                        Stream.of(settings),
+                        members.stream().filter(InstanceSpec::mayLead).map(member -> member.settingsIn(settings)))
+                .flatMap(declared -> declared.parameters().entrySet().stream())
+                .filter(parameter -> parameter.getKey().equalsIgnoreCase("synchronous_commit"))
+                .map(parameter -> parameter.getValue().toLowerCase(Locale.ROOT));
     }
 
     @Override
-    public Optional<String> effect(ClusterSettings settings) {
+    public Optional<String> effect(ClusterSettings settings, List<InstanceSpec> members) {
         return Optional.of("quorum mode replaces async mode, without a restart: each commit waits for a standby"
                 + (SyncPolicy.of(settings).strict() ? "" : " while one keeps up")
+                + (synchronousCommits(settings, members).anyMatch("remote_apply"::equals)
+                        ? ", with remote_apply also for its replay, without a limit"
+                        : "")
+                + ", a synchronous_commit that was lowered with ALTER SYSTEM is removed"
                 + ", and a failover that could lose commits is left to an operator");
+    }
+
+    @Override
+    public Optional<String> harm(ClusterSettings settings, List<InstanceSpec> members) {
+        return AsyncServices.withoutTarget(settings, members).stream().findFirst();
     }
 }

@@ -30,12 +30,12 @@ record DefaultSetting(
     }
 
     @Override
-    public Optional<String> effect(ClusterSettings settings) {
+    public Optional<String> effect(ClusterSettings settings, List<InstanceSpec> members) {
         return effects.apply(settings);
     }
 
     @Override
-    public Optional<String> harm(ClusterSettings settings) {
+    public Optional<String> harm(ClusterSettings settings, List<InstanceSpec> members) {
         return harms.apply(settings);
     }
 }
