@@ -9,7 +9,6 @@ import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverEnded;
 import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.event.InstanceJoined;
-import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
@@ -32,11 +31,11 @@ final class LostHostRule implements History.Listener {
 
     private final World world;
     private final List<Hit> hits = new ArrayList<>();
+    private final AloneSinceUpgrade alone = new AloneSinceUpgrade();
     private boolean fallbackHasRun;
     private boolean hasRestored;
     private boolean hasAbortedAnAdoption;
     private boolean isSetChanging;
-    private boolean isAloneSinceUpgrade;
     private boolean lostNeededStandbyInRelease;
     private long releaseEndedNanos = Long.MAX_VALUE;
     private long helpedNanos = Long.MAX_VALUE;
@@ -51,6 +50,9 @@ final class LostHostRule implements History.Listener {
 
     @Override
     public void on(long atNanos, Happening happening) {
+        if (happening instanceof Happening.EventPersisted persisted) {
+            alone.on(atNanos, persisted.event(), world.state());
+        }
         if (happening instanceof Happening.FaultBegan(var planned, var victims)
                 && !(planned.fault() instanceof Fault.Command || planned.fault() instanceof Fault.OrchestratorsBack)) {
             hits.add(new Hit(atNanos, planned.fault(), Exits.phase(world)));
@@ -77,9 +79,9 @@ final class LostHostRule implements History.Listener {
         } else if (happening instanceof Happening.StandbysRecorded recorded) {
             isSetChanging = !recorded.record().former().isEmpty();
             hasAbortedAnAdoption &= isSetChanging;
-            isAloneSinceUpgrade &= recorded.record().inForce().contains(StandbySet.NONE);
-        } else if (happening instanceof Happening.EventPersisted(var _, var _, var _, StandbySetChosen chosen)) {
-            isAloneSinceUpgrade |= chosen.standbys().isEmpty() && !isStrict() && MajorUpgrade.isOffline(world.state());
+            if (!recorded.record().inForce().contains(StandbySet.NONE)) {
+                alone.end();
+            }
         } else if (happening instanceof Happening.BecameWritable became) {
             fallbackHasRun |= world.state()
                     .majorUpgrade()
@@ -176,7 +178,7 @@ final class LostHostRule implements History.Listener {
                                 .isPresent())) {
             return Optional.of(Exemption.NO_SYNCHRONOUS_SET);
         }
-        if (isPrimaryLost && isAloneSinceUpgrade) {
+        if (isPrimaryLost && hits.stream().anyMatch(hit -> alone.excusesLossAt(hit.atNanos()))) {
             return Optional.of(Exemption.NO_SYNCHRONOUS_SET);
         }
         var keepsFallback = state.majorUpgrade()

@@ -2,15 +2,20 @@ package io.matriarch.simulator.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.MajorUpgradeEnded;
+import io.matriarch.protocol.event.MajorUpgradeStepEnded;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.corpus.Corpus;
 import io.matriarch.simulator.fault.Fault;
@@ -148,6 +153,46 @@ class OperationsTest {
         assertThat(eventsOf("rollout-outlives-a-restart-of-its-predecessor"))
                 .map(event -> event.getClass().getSimpleName())
                 .containsSubsequence("RolloutAbandoned", "RolloutStarted", "InstanceTaskFailed", "RolloutCompleted");
+    }
+
+    @Test
+    void aLonePrimaryIsExcusedOnlyWithoutALinkedStandbyAndUntilSoonAfterTheConfirmation() {
+        var events = eventsOf("two-instances-upgrade");
+        var start = indexOf(UpgradePhase.STARTING, events);
+        var confirmation = indexOf(UpgradePhase.CONFIRMING, events);
+        var late = AloneSinceUpgrade.GRACE.toNanos() + 1;
+
+        assertThat(heard(events.subList(0, confirmation)).excusesLossAt(late)).isTrue();
+        var confirmed = heard(events.subList(0, confirmation + 1));
+        assertThat(confirmed.excusesLossAt(late - 1)).isTrue();
+        assertThat(confirmed.excusesLossAt(late)).isFalse();
+
+        var withLinkedStandby = new ArrayList<>(events.subList(0, confirmation));
+        withLinkedStandby.add(
+                start,
+                events.stream()
+                        .filter(event -> event instanceof MajorUpgradeStepEnded step
+                                && step.result().step() == UpgradeStep.LINK)
+                        .findFirst()
+                        .orElseThrow());
+        assertThat(heard(withLinkedStandby).excusesLossAt(0)).isFalse();
+    }
+
+    private static int indexOf(UpgradePhase phase, List<ClusterEvent> events) {
+        return events.stream()
+                .map(event -> event instanceof MajorUpgradeAdvanced next && next.phase() == phase)
+                .toList()
+                .indexOf(true);
+    }
+
+    private static AloneSinceUpgrade heard(List<ClusterEvent> events) {
+        var alone = new AloneSinceUpgrade();
+        var state = ClusterState.unknown(((ClusterRegistered) events.getFirst()).cluster());
+        for (var event : events) {
+            state = state.evolve(event);
+            alone.on(0, event, state);
+        }
+        return alone;
     }
 
     private static List<ClusterEvent> eventsOf(String regression) {
