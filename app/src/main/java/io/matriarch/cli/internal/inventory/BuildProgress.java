@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Watches clusters until each instance of theirs is well: one line whenever an instance has come further, or for a large inventory one line for
@@ -88,6 +89,10 @@ final class BuildProgress {
                     shell.rest(isLarge(plan) ? POLL_MANY : POLL);
                     continue;
                 }
+                withoutSynchronousStandby(seen.rows())
+                        .forEach(cluster -> shell.say(
+                                "note: %1$s has no synchronous standby yet, so it has no automatic failover; see matriarch risk %1$s"
+                                        .formatted(cluster)));
                 seen.lacksSoftwareFor()
                         .forEach(what ->
                                 shell.say("note: skipped, required software is not installed on the host: " + what));
@@ -113,6 +118,17 @@ final class BuildProgress {
             }
             shell.rest(isLarge(plan) ? POLL_MANY : POLL);
         }
+    }
+
+    /** Only a primary's row says whether its standbys confirm commits, and an inventory may leave the primary out. */
+    private static List<String> withoutSynchronousStandby(List<RowBody> rows) {
+        return rows.stream().collect(Collectors.groupingBy(RowBody::cluster)).entrySet().stream()
+                .filter(cluster -> RowBody.awaitSynchronousStandby(cluster.getValue())
+                        && cluster.getValue().stream()
+                                .anyMatch(row -> row.role().equals("leader")))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
     }
 
     static boolean isLarge(ApplyBody plan) {
