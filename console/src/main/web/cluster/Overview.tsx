@@ -115,6 +115,12 @@ function RiskCard({ cluster }: { cluster: Cluster }) {
                 {bytes(forecast.loss_bytes)}
               </Figure>
             </dl>
+            {forecast.rpo_bytes === 0 && (
+              <p>
+                Not counted: commits that a client canceled or made with a lowered synchronous_commit. A forced failover
+                can lose more.
+              </p>
+            )}
             {forecast.loss_notes?.map((note) => (
               <p key={note}>Note: {note}</p>
             ))}

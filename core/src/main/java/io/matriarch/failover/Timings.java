@@ -80,6 +80,11 @@ public record Timings(
         return Duration.ofMillis(lease.ttl().toMillis() * 7 / 10);
     }
 
+    /** For how many seconds a primary in async mode that is cut off may acknowledge commits that are then lost. */
+    public long cutOffSeconds() {
+        return Math.ceilDiv(lease.ttl().minus(lease.margin()).toMillis(), 1_000L);
+    }
+
     /** The time to live of the decider key, in whole seconds: 3 s at the default {@code pg_rto}. etcd grants no less than 2 s. */
     public Duration deciderTtl() {
         return Duration.ofSeconds(Math.clamp(lease.ttl().toSeconds() / 3, 2, 10));

@@ -134,6 +134,12 @@ final class PlansTest {
     }
 
     @Test
+    void aPlanSaysInSecondsWhatAsyncModeCanLose() {
+        assertThat(plan(Scene.aCluster(), REMOVE_THIRD).protection())
+                .anyMatch(sentence -> sentence.contains("(pg_rpo 1.0 MB): those of up to 8 s"));
+    }
+
+    @Test
     void aPlanSaysWhatProtectionIsLeft() {
         assertThat(plan(Scene.aQuorumCluster(), REMOVE_THIRD).protection())
                 .contains(

@@ -245,7 +245,7 @@ final class IncidentLoss {
         }
         var transactions = commits == 1 ? "1 transaction" : commits + " transactions";
         return unacknowledged
-                ? "no acknowledged commit; %s still waited for a standby and %s"
+                ? "no acknowledged commit, unless a client canceled it or lowered synchronous_commit; %s that no standby had confirmed %s"
                         .formatted(transactions, quarantined ? "went to quarantine" : "went with a clone")
                 : "%s committed in %s of WAL, %s"
                         .formatted(

@@ -278,7 +278,9 @@ class IncidentLogTest {
                 .loss();
 
         assertThat(loss.withinRpo()).contains(true);
-        assertThat(loss.text()).startsWith("no acknowledged commit; 12 transactions");
+        assertThat(loss.text())
+                .startsWith(
+                        "no acknowledged commit, unless a client canceled it or lowered synchronous_commit; 12 transactions");
     }
 
     @Test

@@ -219,14 +219,12 @@ public record ApplyBody(
 
         public static Durability of(ClusterSettings settings) {
             var isQuorum = settings.rpoBytes() == 0;
-            var lease = Timings.of(settings).lease();
             return new Durability(
                     isQuorum ? "quorum" : "async",
                     settings.rpoBytes(),
                     settings.rto().toSeconds(),
                     Optional.of(SyncPolicy.of(settings).strict()).filter(_ -> isQuorum),
-                    Optional.of(Math.ceilDiv(lease.ttl().minus(lease.margin()).toMillis(), 1_000L))
-                            .filter(_ -> !isQuorum));
+                    Optional.of(Timings.of(settings).cutOffSeconds()).filter(_ -> !isQuorum));
         }
     }
 }

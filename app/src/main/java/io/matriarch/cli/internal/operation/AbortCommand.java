@@ -17,8 +17,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "abort",
-        description = "End a running operation. Without --force no commit is lost.",
+        description = "End a running operation.",
         footer = {
+            "",
+            "Without --force no acknowledged commit is lost, unless the client canceled it",
+            "or lowered synchronous_commit.",
             "",
             "Examples:",
             "  matriarch abort pg-test",

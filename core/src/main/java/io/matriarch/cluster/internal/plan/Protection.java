@@ -1,5 +1,6 @@
 package io.matriarch.cluster.internal.plan;
 
+import io.matriarch.cluster.internal.common.DurabilitySentences;
 import io.matriarch.cluster.internal.common.MemberNames;
 import io.matriarch.cluster.internal.common.NeededStandbys;
 import io.matriarch.cluster.internal.common.Relays;
@@ -11,7 +12,6 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.host.Standing;
-import io.matriarch.text.Amounts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -70,8 +70,7 @@ record Protection(ClusterState state, InstanceId primary, List<InstanceId> stand
         }
         return state.isQuorum()
                 ? "each commit waits for " + synchronous()
-                : "a failover may lose up to %s of commits (pg_rpo)"
-                        .formatted(Amounts.bytes(state.settings().rpoBytes()));
+                : DurabilitySentences.asyncLoss(state.settings());
     }
 
     private String backups(Observations seen) {

@@ -1,5 +1,6 @@
 package io.matriarch.cluster.internal.site;
 
+import io.matriarch.cluster.internal.common.DurabilitySentences;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.Leadership;
@@ -154,8 +155,8 @@ record SiteChecks(SiteView view) {
                             ? "%s takes a backup after its promotion, and cannot be restored to a moment between the switch and the end of that backup"
                                     .formatted(state.name())
                             : "%s declares no backups, so none are taken while it is writable".formatted(state.name()));
-            notes.add("the inventory of %s then applies: its parameters, users, access rules and pg_rpo of %d bytes"
-                    .formatted(state.name(), state.settings().rpoBytes()));
+            notes.add("the inventory of %s then applies: its parameters, users and access rules, and %s"
+                    .formatted(state.name(), DurabilitySentences.mode(state.settings())));
             return notes;
         }
         var holds = around.pooler().isPresent()

@@ -35,7 +35,7 @@ public final class IgnoredKeys {
             new Ignored(
                     "patroni_watchdog_mode",
                     "off",
-                    "no watchdog device is armed, and a separate process stops a primary whose lease ends; set pg_rpo: 0, so that a host that was frozen commits nothing"),
+                    "no watchdog device is armed, and a separate process stops a primary whose lease ends; in async mode, set pg_rpo: 0 and pg_sync_strict: false, so that a host that was frozen commits nothing"),
             new Ignored(
                     "pg_rto_plan",
                     "",
