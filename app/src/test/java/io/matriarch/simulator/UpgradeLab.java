@@ -27,7 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** A cluster of three on hosts with several major versions, and what the tests of a major upgrade ask of it. */
+/** A cluster on hosts with several major versions, and what the tests of a major upgrade ask of it. */
 final class UpgradeLab implements AutoCloseable {
 
     private static final Net NET = new Net("mxmu", "10.97.38");
@@ -47,6 +47,10 @@ final class UpgradeLab implements AutoCloseable {
 
     /** @param others the versions that the hosts have besides 15 and 18 */
     UpgradeLab(int major, List<Integer> others) throws IOException, InterruptedException {
+        this(major, others, 3);
+    }
+
+    UpgradeLab(int major, List<Integer> others, int instances) throws IOException, InterruptedException {
         binaries = new UpgradeBinaries(others);
         var defaults = ClusterSettings.defaults();
         lab = Lab.build(
@@ -54,7 +58,7 @@ final class UpgradeLab implements AutoCloseable {
                 "matriarch.postgres.bin-directory = \"%s\"\n".formatted(binaries.bin(major)),
                 NET,
                 defaults.withBounds(defaults.rto(), 0),
-                3,
+                instances,
                 time,
                 _ -> {});
     }
