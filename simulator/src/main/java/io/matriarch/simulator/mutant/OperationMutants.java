@@ -43,6 +43,12 @@ final class OperationMutants {
                         Invariant.THE_BEST_IS_PROMOTED,
                         Mutation.alwaysReturn("failover.PledgedStandbys#isNamed", Constants.FALSE)),
                 mutant(
+                        "rollout-ignores-admission",
+                        "a rolling restart stops the primary while that commits alone and a standby is about to be synchronous",
+                        "rolling-restart-beside-a-new-standby",
+                        Invariant.OUTAGE_WITHIN_RTO,
+                        Mutation.alwaysReturn("cluster.internal.common.NeededStandbys#awaitAdmission", Constants.FALSE)),
+                mutant(
                         "task-without-a-deadline",
                         "a task waits for a lost host beyond its deadline",
                         "task-loses-its-host",
