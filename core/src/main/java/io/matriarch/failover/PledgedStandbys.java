@@ -132,7 +132,9 @@ public final class PledgedStandbys {
                 .anyMatch(id -> LastResorts.pageDamage(seen, id).isPresent()
                         || Standing.of(state, id).drawback().isPresent());
         return (hasDamaged
-                        || change.candidate().filter(id -> !pledged.containsKey(id)).isPresent()
+                        || change.candidate()
+                                .filter(id -> !pledged.containsKey(id))
+                                .isPresent()
                         || SyncPolicy.of(state.settings()).nodeCount().isPresent()
                         || !zones.policy().equals(ZonePolicy.NONE))
                 && !areAllThatAnswer()

@@ -47,7 +47,8 @@ final class OperationMutants {
                         "a rolling restart stops the primary while that commits alone and a standby is about to be synchronous",
                         "rolling-restart-beside-a-new-standby",
                         Invariant.OUTAGE_WITHIN_RTO,
-                        Mutation.alwaysReturn("cluster.internal.common.NeededStandbys#awaitAdmission", Constants.FALSE)),
+                        Mutation.alwaysReturn(
+                                "cluster.internal.common.NeededStandbys#awaitAdmission", Constants.FALSE)),
                 mutant(
                         "task-without-a-deadline",
                         "a task waits for a lost host beyond its deadline",

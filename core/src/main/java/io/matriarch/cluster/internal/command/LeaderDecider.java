@@ -151,8 +151,8 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
         var standbys = FailoverPolicy.revocable(state, leader, seen, now);
         var refusal = command.candidate().flatMap(candidate -> refusalOfCandidate(leader, candidate));
         if (refusal.isPresent() || standbys.isEmpty()) {
-            return new Decision.Refused(refusal.orElseGet(() ->
-                    new Refusal.NoCandidate(List.of(FailoverPolicy.pledgeArithmetic(state, leader, seen, now)))));
+            return new Decision.Refused(refusal.orElseGet(
+                    () -> new Refusal.NoCandidate(List.of(FailoverPolicy.pledgeArithmetic(state, leader, seen, now)))));
         }
         var operation = ids.next();
         return new Decision.Accepted(
