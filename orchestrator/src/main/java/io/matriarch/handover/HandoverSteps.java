@@ -267,16 +267,18 @@ public final class HandoverSteps implements HandoverWork {
         return hosts.remote().run(host, "stop-agent", List.of("stand-in")).contains("keys kept");
     }
 
+    /** Whether its commits must not wait for a lost standby. Without Matriarch and Patroni, nothing takes one out of the synchronous set. */
+    static boolean cannotStaySynchronous(ClusterState state) {
+        return state.isQuorum() && !SyncPolicy.of(state.settings()).strict();
+    }
+
     private void leaveServers(ClusterState state, HandoverKind kind) {
         // Nothing is going to advance the standbys' copies of these, so they would retain WAL for ever.
         var copies = new ArrayList<>(userSlots(state));
         if (kind == HandoverKind.TO_PATRONI) {
             copies.removeIf(saved(first(state)).dynamic().path("slots")::has);
         }
-        // Nothing is going to take a lost standby out of the synchronous set.
-        var endsQuorumMode = kind == HandoverKind.TO_REPLICATION
-                && state.isQuorum()
-                && !SyncPolicy.of(state.settings()).strict();
+        var endsQuorumMode = kind == HandoverKind.TO_REPLICATION && cannotStaySynchronous(state);
         var mode = endsQuorumMode ? List.of("async") : List.<String>of();
         hosts.each(members(state), host -> hosts.remote().run(host, "leave-alone", mode));
         if (hasPrimary(state)) {

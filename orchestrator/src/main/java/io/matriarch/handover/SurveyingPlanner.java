@@ -191,14 +191,18 @@ public final class SurveyingPlanner implements HandoverPlanner {
             return saved.flatMap(Patroni::closesPort).orElse(false);
         });
         ClusterKeys.of(etcd, state.name(), state.settings()).leader();
-        return notes(state.settings(), toPatroni, closePorts.contains(true));
+        return notes(state, toPatroni, closePorts.contains(true));
     }
 
-    private static List<String> notes(ClusterSettings settings, boolean toPatroni, boolean closesPort) {
+    private static List<String> notes(ClusterState state, boolean toPatroni, boolean closesPort) {
+        var settings = state.settings();
         var notes = new ArrayList<String>();
         if (!toPatroni) {
             notes.add("there is no failover afterwards, and health checks on port %d fail"
                     .formatted(settings.restPort()));
+            if (HandoverSteps.cannotStaySynchronous(state)) {
+                notes.add("replication becomes asynchronous, because nothing would drop a lost synchronous standby");
+            }
         } else if (closesPort) {
             notes.add(
                     "health checks on port %d fail while Patroni starts, because its Python ignores the user's site directory"

@@ -169,9 +169,7 @@ public final class Planner {
             plan.clients("PostgreSQL keeps running, and nothing fails over meanwhile");
             switch (started.kind()) {
                 case TO_PATRONI -> plan.protection("failover is up to Patroni");
-                case TO_REPLICATION ->
-                    plan.protection("no automatic failover, and nothing restarts PostgreSQL"
-                            + (NeededStandbys.areOptional(state) ? "; replication becomes asynchronous" : ""));
+                case TO_REPLICATION -> plan.protection("no automatic failover, and nothing restarts PostgreSQL");
                 case FROM_PATRONI, FROM_REPLICATION -> {}
             }
         });
