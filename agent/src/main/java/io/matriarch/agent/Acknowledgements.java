@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.sync.StandbyLag;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.agent.Assignment.Lead;
@@ -243,19 +244,19 @@ final class Acknowledgements {
     private static void tell(Turn turn, StandbyRecord record) {
         var comesUp = turn.server.isUp() && turn.server.seen().state() == ServerState.STARTING;
         if (!comesUp && ServerTasks.mayCount(turn)) {
-            var first = record.former().contains(StandbySet.NONE);
+            var first = record.former().contains(StandbySet.NONE) && !turn.acknowledging.waitsIn(record.epoch());
             turn.serve(new ServerWork.Count(record.epoch(), record.current(), first));
         }
     }
 
     /**
      * Only then does a WAL sender that has not reloaded matter (L2). Otherwise it needs k standbys or more that have flushed a commit behind the
-     * barrier, and the senders of those have reloaded.
+     * barrier, and the senders of those have reloaded. Behind the empty set may be any earlier one, whose senders were not waited for.
      */
     private static boolean needsMoreThanBefore(StandbyRecord record) {
         return record.former().stream()
-                .anyMatch(set -> !set.isEmpty()
-                        && set.acknowledgements() < record.current().acknowledgements());
+                .anyMatch(set ->
+                        Math.max(1, set.acknowledgements()) < record.current().acknowledgements());
     }
 
     /**
@@ -263,7 +264,12 @@ final class Acknowledgements {
      * barrier shows that of its own sender.
      */
     private static boolean haveAllHeard(Turn turn, StandbyRecord record, Lsn barrier) {
-        return counted(turn, record).allMatch(link -> has(link, barrier));
+        var isLater = turn.server
+                .seen()
+                .position()
+                .filter(end -> end.isAtLeast(barrier))
+                .isPresent();
+        return isLater && counted(turn, record).allMatch(link -> has(link, barrier));
     }
 
     /** Whether a quorum of the new set has all the WAL up to {@code end}. */

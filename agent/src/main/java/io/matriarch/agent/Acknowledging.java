@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.sync.StandbyLag;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
@@ -79,6 +80,14 @@ record Acknowledging(
 
     Optional<StoredStandbys> recordedFor(Epoch epoch) {
         return recorded.filter(stored -> stored.record().epoch().equals(epoch));
+    }
+
+    /** Whether the primary of that epoch is known to wait for some standbys, so that another set needs no checkpoint. */
+    boolean waitsIn(Epoch epoch) {
+        return applied.filter(now -> now.epoch().equals(epoch)
+                        && !now.standbys().isEmpty()
+                        && now.barrier().isPresent())
+                .isPresent();
     }
 
     boolean counts(Epoch epoch, StandbySet standbys) {

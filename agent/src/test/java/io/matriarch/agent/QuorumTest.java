@@ -184,6 +184,32 @@ class QuorumTest {
     }
 
     @Test
+    void waitsForEveryWalSenderWhenSeveralStandbysHaveToAcknowledgeAfterNone() {
+        var fourth = InstanceId.parse("pg-test-4");
+        var world = settledLeader(StandbySet.NONE);
+        world.position = new Lsn(5000);
+        world.links = List.of(link(OTHER, 2, 4999), link(THIRD, 2, 5000), link(fourth, 2, 5000));
+        world.told(leadCounting(2, StandbySet.of(List.of(OTHER, THIRD, fourth))))
+                .runs(Duration.ofSeconds(5));
+        assertThat(inForce(world)).contains(StandbySet.NONE);
+    }
+
+    @Test
+    void aSecondStandbyThatReturnsCostsNoSecondCheckpoint() {
+        var world = settledLeader(StandbySet.NONE).forgetsActions();
+        world.position = new Lsn(5000);
+        world.told(leadCounting(2, ONE)).settles().told(leadCounting(2, BOTH)).settles();
+
+        assertThat(inForce(world)).contains(StandbySet.NONE);
+        assertThat(world.actions.stream()
+                        .filter(Action.Serve.class::isInstance)
+                        .map(action -> ((Action.Serve) action).work())
+                        .filter(ServerWork.Count.class::isInstance))
+                .containsExactly(
+                        new ServerWork.Count(new Epoch(2), ONE, true), new ServerWork.Count(new Epoch(2), BOTH, false));
+    }
+
+    @Test
     void waitsForEveryWalSenderWhenMoreStandbysHaveToAcknowledge() {
         var fourth = InstanceId.parse("pg-test-4");
         var three = StandbySet.of(List.of(OTHER, THIRD, fourth));

@@ -11,7 +11,6 @@ import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.Net;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -78,10 +77,13 @@ final class LaggingStandbysSystemIT {
                 var row = lab.api().cluster().rows().getFirst();
                 return row.conditions().stream().anyMatch(one -> one.code().equals(Condition.Code.HANDS_OFF.word()));
             });
-            Files.writeString(file, "work_mem = '77MB'\n", StandardOpenOption.APPEND);
+            var edited = Files.readString(file) + "work_mem = '77MB'\n";
 
             standbys.forEach(standby -> standby.hangPostgres(true));
             assertThat(commit("create table hung_in_a_pause ()")).isLessThan(HELD);
+            Files.writeString(file, edited);
+            primary.ask("select pg_reload_conf()");
+            assertThat(commit("create table after_an_outdated_edit ()")).isLessThan(HELD);
             standbys.forEach(standby -> standby.hangPostgres(false));
             awaitSynchronous(2);
 

@@ -90,8 +90,19 @@ class SimulateCommandTest {
     }
 
     @Test
+    void runsInTheDefaultModeUnlessPgRpoIsDeclared() throws Exception {
+        var file = Files.writeString(directory.resolve("async.conf"), "pg_rpo = 1048576\n");
+
+        assertThat(simulate("--seeds", "1..5")).isZero();
+        assertThat(out).contains("pg_rpo 0 B is met");
+        assertThat(simulate("--seeds", "1..5", "--config", file.toString())).isZero();
+        assertThat(out).contains("pg_rpo 1.0 MiB is met");
+    }
+
+    @Test
     void judgesSettingsOfOnesOwn() throws Exception {
-        var file = Files.writeString(directory.resolve("mine.conf"), "pg_rto = 10\nprofile = swarm\n");
+        var file =
+                Files.writeString(directory.resolve("mine.conf"), "pg_rto = 10\npg_rpo = 1048576\nprofile = swarm\n");
         assertThat(simulate("--config", file.toString(), "--seeds", "1..50")).isEqualTo(2);
         assertThat(out)
                 .contains("profile swarm")
@@ -166,20 +177,22 @@ class SimulateCommandTest {
     void runsTheGate() {
         assertThat(simulate("--gate", "--jobs", "1")).isZero();
         assertThat(out)
-                .contains("== single-fault, seeds 1..1100")
-                .contains("== swarm, seeds 1..1100")
-                .contains("== cascade, seeds 1..400")
-                .contains("== moments, seeds 1..600")
-                .contains("== standby-cluster, seeds 1..200")
+                .contains("== standbys, seeds 1..300")
+                .contains("== single-fault, seeds 1..200")
+                .contains("== async-single-fault, seeds 1..1100")
+                .contains("== async-swarm, seeds 1..1100")
+                .contains("== async-cascade, seeds 1..400")
+                .contains("== async-moments, seeds 1..600")
+                .contains("== async-standby-cluster, seeds 1..200")
                 .contains("== quorum, seeds 1..400")
                 .contains("== quorum-swarm, seeds 1..400")
                 .contains("== quorum-cascade, seeds 1..400")
                 .contains("== quorum-moments, seeds 1..400")
-                .contains("== busy, seeds 1..40")
+                .contains("== async-busy, seeds 1..40")
                 .contains("== quorum-busy, seeds 1..40")
                 .contains("== storage, seeds 1..300")
                 .contains("== operations, seeds 1..210")
-                .contains("gate: 6,244 seeds");
+                .contains("gate: 7,154 seeds");
         broken.put(1_100L, Invariant.NO_FLAPPING);
         assertThat(simulate("--gate")).isEqualTo(3);
     }

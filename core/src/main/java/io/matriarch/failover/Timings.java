@@ -85,9 +85,10 @@ public record Timings(
         return Math.ceilDiv(lease.ttl().minus(lease.margin()).toMillis(), 1_000L);
     }
 
-    /** The time to live of the decider key, in whole seconds: 3 s at the default {@code pg_rto}. etcd grants no less than 2 s. */
+    /** The time to live of the decider key, in whole seconds: 3 s at the default {@code pg_rto}. etcd grants no less than 2 s.
+     * Commits can wait for it when a standby is lost together with the decider, so it is 5 s at most. */
     public Duration deciderTtl() {
-        return Duration.ofSeconds(Math.clamp(lease.ttl().toSeconds() / 3, 2, 10));
+        return Duration.ofSeconds(Math.clamp(lease.ttl().toSeconds() / 3, 2, 5));
     }
 
     /** After this an agent is asked for a report. One that has nothing new to say still reports sooner. */

@@ -58,6 +58,7 @@ final class Installation {
     private final AutoConfiguration altered;
     private final ReplicationLogin login;
     private final CheckpointerProof checkpointer = new CheckpointerProof();
+    private Optional<String> setInPause = Optional.empty();
     private volatile Optional<PoolerVersion> pooler = Optional.empty();
 
     Installation(
@@ -189,7 +190,21 @@ final class Installation {
     synchronized void waitForInPause(String waitsFor) throws IOException {
         var file = home.data().resolve("postgresql.conf");
         checkpointer.configured(waitsFor);
+        setInPause = Optional.of(waitsFor);
         files.update(file, Configuration.withWaitsFor(Files.readString(file), waitsFor));
+    }
+
+    /** An editor may save a copy from before {@link #waitForInPause}. Returns whether the server has to read its configuration. */
+    synchronized boolean restoreWaitsFor() throws IOException {
+        if (setInPause.isEmpty() || setInPause.get().equals(waitsFor())) {
+            return false;
+        }
+        waitForInPause(setInPause.get());
+        return true;
+    }
+
+    synchronized void pauseEnded() {
+        setInPause = Optional.empty();
     }
 
     /** Changes the settings, and keeps the role and synchronous_standby_names. */

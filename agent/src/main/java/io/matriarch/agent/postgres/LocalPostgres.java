@@ -424,6 +424,7 @@ public final class LocalPostgres implements PostgresServer {
     public void handsOff(boolean on) {
         if (server.handsOff && !on) {
             wal.grows();
+            installation.pauseEnded();
         }
         server.handsOff = on;
     }

@@ -125,7 +125,9 @@ final class ServerObserver implements AutoCloseable {
     }
 
     private PostgresReport completed(PostgresReport said, Duration patience) {
-        if (!server.handsOff) {
+        if (server.handsOff) {
+            restoreSynchronousStandbys();
+        } else {
             takeBackAlterations();
             expireQuarantine();
             server.installation.login().observed(said, server.settings);
@@ -138,6 +140,16 @@ final class ServerObserver implements AutoCloseable {
                 server.settings.cluster().majorVersion(),
                 declarations.contentsOf(report),
                 server.installation.alterations()));
+    }
+
+    private void restoreSynchronousStandbys() {
+        try {
+            if (server.installation.restoreWaitsFor()) {
+                server.postmaster.signal(Signal.HUP);
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot restore synchronous_standby_names in postgresql.conf: {}", e.getMessage());
+        }
     }
 
     private PostgresReport explainPause(PostgresReport report, Duration timeout) {

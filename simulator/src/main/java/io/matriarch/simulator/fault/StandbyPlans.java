@@ -30,6 +30,9 @@ final class StandbyPlans {
 
     static List<PlannedFault> draw(List<FaultKind> kinds, Chance chance, Duration room) {
         var draw = new Draw(chance.of("plan standbys"), true, room);
+        if (room.compareTo(FROM.multipliedBy(4)) < 0) {
+            return List.of(new PlannedFault(Duration.ZERO, room, fault(kinds.getFirst(), draw)));
+        }
         var faults = new ArrayList<PlannedFault>();
         var from = draw.moment(FROM, FROM.plusSeconds(2));
         for (var left = 1 + draw.index(2); left > 0; left--) {

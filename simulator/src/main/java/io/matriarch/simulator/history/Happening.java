@@ -152,7 +152,7 @@ public sealed interface Happening {
     /** The watchdog process was told to rest beside a running primary, or has a deadline again. */
     record DeadlineWaived(InstanceId instance, boolean waived) implements Happening {}
 
-    /** Commits are released of which the oldest has waited for standbys for seconds. */
+    /** A wait for standbys has ended after seconds. */
     record CommitHeld(InstanceId instance, Duration waited) implements Happening {}
 
     // etcd, as it is committed

@@ -13,7 +13,7 @@ import java.util.List;
 /** Bugs in how the synchronous set of a cluster that is not strict follows its standbys (ADR 66). */
 final class StandbyLagMutants {
     private static final int MOST_SEEDS = 10;
-    private static final String STANDBY = "agent.StandbyLag$Standby#";
+    private static final String STANDBY = "agent.sync.StandbyLag$Standby#";
 
     private StandbyLagMutants() {}
 
@@ -42,7 +42,7 @@ final class StandbyLagMutants {
                         "a standby is admitted as soon as it has caught up, however often it was dropped",
                         "only-standby-flaps",
                         Invariant.NO_FLAPPING,
-                        alwaysReturn("agent.StandbyLag#admitAfter", ZERO)),
+                        alwaysReturn("agent.sync.StandbyLag#admitAfter", ZERO)),
                 mutant(
                         "stalls-do-not-add-up",
                         "a standby that catches up for a moment is forgiven all its lag",

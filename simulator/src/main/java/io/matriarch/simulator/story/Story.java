@@ -113,7 +113,7 @@ public final class Story implements History.Listener {
             case Happening.DeadlineWaived(var who, var waived) ->
                 say(at, who, waived ? "runs without a write deadline" : "has a write deadline again");
             case Happening.CommitHeld(var who, var waited) ->
-                say(at, who, "releases a commit that has waited %d ms for standbys".formatted(waited.toMillis()));
+                say(at, who, "a commit has waited %d ms for standbys".formatted(waited.toMillis()));
             case Happening.DeadmanReplaced(var who) -> say(at, who, "the watchdog process is restarted");
             case Happening.KeyTaken(var who, var epoch, var _) ->
                 say(at, ETCD, "%s holds the leader key, epoch %s".formatted(who, epoch));

@@ -110,7 +110,7 @@ class PlanFileTest {
                         "x.json: settings.ttl: '3': unknown field",
                         "x.json: nodes: '20': expected the number of instances, from 2 to 9",
                         "x.json: faults[0].fault: 'host-crushed': unknown fault; did you mean host-crashed?",
-                        "x.json: faults[1].target: 'boss': expected one of the targets leader, candidate, standby, all, decider, leader_zone, other_zone",
+                        "x.json: faults[1].target: 'boss': expected one of the targets leader, candidate, standby, all, decider, leader_zone, other_zone, standbys",
                         "x.json: faults[2]: 'clock-rate': rate 7.0 must be from 0.5 to 2",
                         "x.json: faults[3].target: 'leader': unknown field",
                         "x.json: faults[3].at: '-1s': expected a duration such as 12.345s, 200ms or PT12.345S",
@@ -132,12 +132,8 @@ class PlanFileTest {
                         "x.json: faults[7].after: expected a duration such as 12.345s, 200ms or PT12.345S",
                         "x.json: faults[8].after: '1s': after requires upon",
                         "x.json: faults[9]: '7': expected an object with at, fault and the fault's parameters",
-                        "x.json: profile: 'swarn': unknown profile; did you mean swarm?; use one of single-fault, pair,"
-                                + " cascade, moments, swarm, calm, bootstrap, gray, quorum, quorum-cascade, quorum-moments,"
-                                + " quorum-swarm, busy, quorum-busy, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster,"
-                                + " no-orchestrator, no-orchestrator-cascade, hand-over, quorum-no-orchestrator, quorum-no-orchestrator-cascade, quorum-hand-over, storage, async-storage, operations, async-operations, sites, quorum-sites, operator, quorum-operator, harm, quorum-harm, zone-loss, zone-loss-no-orchestrator, zone-cascade,"
-                                + " sync-single-fault, sync-cascade, sync-moments, sync-swarm, sync-no-orchestrator, sync-no-orchestrator-cascade, sync-operations,"
-                                + " postgres, node, network, etcd, orchestrator, commands, or the name of a fault",
+                        "x.json: profile: 'swarn': unknown profile; did you mean swarm?; use one of "
+                                + String.join(", ", Profile.generalNames()) + ", or the name of a fault",
                         "x.json: seed: '1.5': expected an integer",
                         "x.json: settings.pg_rto: '30': expected a duration such as 12.345s, 200ms or PT12.345S",
                         "x.json: settings.pg_rpo: '-1': expected an integer, 0 or more");

@@ -34,6 +34,7 @@ class ProfileTest {
             FaultKind.PROMOTED_BY_HAND,
             FaultKind.DISK_RUNS_FULL,
             FaultKind.INODES_RUN_OUT,
+            FaultKind.REPLICATION_SLOW,
             FaultKind.LEADER_KEY_DELETED,
             FaultKind.LEADER_KEY_OVERWRITTEN,
             FaultKind.KEYS_DELETED,

@@ -96,12 +96,8 @@ class SettingsFileTest {
                         "own.conf:4: nodes.mots: unknown setting; did you mean nodes.most?",
                         "own.conf:5: network: 'fast': expected an object of settings",
                         "own.conf:6: calibration: 'bad.json': no calibration",
-                        "own.conf:7: profile: 'swarn': unknown profile; did you mean swarm?; use one of single-fault, pair,"
-                                + " cascade, moments, swarm, calm, bootstrap, gray, quorum, quorum-cascade, quorum-moments,"
-                                + " quorum-swarm, busy, quorum-busy, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster,"
-                                + " no-orchestrator, no-orchestrator-cascade, hand-over, quorum-no-orchestrator, quorum-no-orchestrator-cascade, quorum-hand-over, storage, async-storage, operations, async-operations, sites, quorum-sites, operator, quorum-operator, harm, quorum-harm, zone-loss, zone-loss-no-orchestrator, zone-cascade,"
-                                + " sync-single-fault, sync-cascade, sync-moments, sync-swarm, sync-no-orchestrator, sync-no-orchestrator-cascade, sync-operations,"
-                                + " postgres, node, network, etcd, orchestrator, commands, or the name of a fault");
+                        "own.conf:7: profile: 'swarn': unknown profile; did you mean swarm?; use one of "
+                                + String.join(", ", Profile.generalNames()) + ", or the name of a fault");
     }
 
     @Test

@@ -35,7 +35,7 @@ public final class PauseCommand extends PlannedCommand {
     @Option(
             names = "--hands-off",
             description =
-                    "Also stop the agents from starting or reconfiguring PostgreSQL, for manual maintenance. Returns once all agents have confirmed.")
+                    "Also stop the agents from starting or reconfiguring PostgreSQL, for manual maintenance; only the synchronous standbys are still maintained. Returns once all agents have confirmed.")
     private boolean handsOff;
 
     public PauseCommand(Shell shell) {

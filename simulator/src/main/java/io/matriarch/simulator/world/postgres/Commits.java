@@ -229,7 +229,9 @@ final class Commits {
     }
 
     private void noteLongestWait() {
-        var waited = server.machine.now() - unreplicated.getFirst().sinceNanos();
+        var waited = unreplicated.isEmpty()
+                ? 0
+                : server.machine.now() - unreplicated.getFirst().sinceNanos();
         if (waited > HELD_NANOS) {
             server.machine.history.note(new Happening.CommitHeld(server.machine.self, Duration.ofNanos(waited)));
         }
@@ -247,6 +249,7 @@ final class Commits {
 
     /** Nobody waits for standbys any more; what waits is committed here. */
     void cancelWaits() {
+        noteLongestWait();
         while (!unreplicated.isEmpty()) {
             var commit = unreplicated.poll();
             commit.answer()
@@ -258,6 +261,7 @@ final class Commits {
 
     /** Those who wait are sent away; what they wrote goes on. */
     void breakAll(String why) {
+        noteLongestWait();
         var broken = new ArrayDeque<>(unreplicated);
         broken.addAll(unflushed);
         unreplicated.clear();

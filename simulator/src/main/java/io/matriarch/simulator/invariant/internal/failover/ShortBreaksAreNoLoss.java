@@ -11,6 +11,8 @@ import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.fault.FaultArea;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.EventPersisted;
 import io.matriarch.simulator.invariant.Invariant;
@@ -111,13 +113,24 @@ public final class ShortBreaksAreNoLoss implements Checker {
      */
     private boolean hasFailedToKeepUp(long atNanos, ClusterState state, InstanceId standby) {
         var primary = state.leader().orElseThrow().instance();
-        var faults = scene.troubles().felt(atNanos, LAG_NANOS);
+        var hasCause = scene.troubles().felt(atNanos, LAG_NANOS).stream()
+                .anyMatch(trouble -> trouble.hits(standby)
+                        || trouble.hits(primary)
+                        || trouble.fault() instanceof Fault.NetworkLossy
+                        || trouble.fault() instanceof Fault.NetworkSlow
+                        || trouble.fault() instanceof Fault.EtcdFrozen
+                        || trouble.fault() instanceof Fault.EtcdQuorumLost
+                        || trouble.fault().kind().area() == FaultArea.OPERATOR);
         var lags = scene.hearsay().orchestratorsOf("").stream()
-                .anyMatch(by -> !scene.hearsay()
-                        .whenSaid(by, primary, report -> report.showsLagOf(standby))
-                        .isEmpty());
+                .anyMatch(by -> scene.hearsay()
+                        .hasSaid(
+                                by,
+                                primary,
+                                report -> report.showsLagOf(standby),
+                                decisions.lastNanos() - MOMENT_NANOS,
+                                atNanos));
         var isLost = state.instance(standby).orElseThrow().membership() == Membership.LOST;
-        return Declared.toGoOnAlone(state.settings()) && !faults.isEmpty() && (lags || isLost);
+        return Declared.toGoOnAlone(state.settings()) && hasCause && (lags || isLost);
     }
 
     /** One in the primary's zone is counted only until those of another zone are. */

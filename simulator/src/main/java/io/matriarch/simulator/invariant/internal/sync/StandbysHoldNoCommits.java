@@ -52,6 +52,7 @@ public final class StandbysHoldNoCommits implements Checker {
     private final List<Long> stalls = new ArrayList<>();
     private @Nullable StandbyRecord record;
     private long recordedNanos;
+    private long strictUntilNanos;
     private boolean isJudged;
 
     public StandbysHoldNoCommits(Scene scene, Verdicts verdicts) {
@@ -66,6 +67,9 @@ public final class StandbysHoldNoCommits implements Checker {
 
     @Override
     public void on(long atNanos, Happening happening) {
+        if (scene.journal().filter(StandbysHoldNoCommits::applies).isEmpty()) {
+            strictUntilNanos = atNanos;
+        }
         if (record != null && !isJudged) {
             judgeRecord(atNanos, record);
         }
@@ -198,7 +202,7 @@ public final class StandbysHoldNoCommits implements Checker {
 
     private boolean onlyStandbysFail(long atNanos, long forNanos, InstanceId primary) {
         return scene.isBuilt()
-                && scene.journal().filter(StandbysHoldNoCommits::applies).isPresent()
+                && Math.max(atNanos - forNanos, scene.builtNanos()) > strictUntilNanos
                 && scene.outside().isEmpty()
                 && felt(atNanos, forNanos).stream().allMatch(trouble -> spares(trouble, primary));
     }

@@ -1,12 +1,11 @@
-package io.matriarch.agent;
+package io.matriarch.agent.sync;
 
-import static io.matriarch.agent.AgentWorld.OTHER;
-import static io.matriarch.agent.AgentWorld.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** The primary writes one byte a millisecond, and is polled every 250 ms. The set follows what the agent reports. */
 class StandbyLagTest {
 
+    private static final InstanceId OTHER = InstanceId.parse("pg-test-2");
     private static final StandbySet ONE = StandbySet.of(List.of(OTHER));
 
     private StandbyLag lag = StandbyLag.NONE;
@@ -87,6 +87,29 @@ class StandbyLagTest {
     }
 
     @Test
+    void aStandbyThatWaitsForItsAdmissionReplacesOneThatHangs() {
+        for (var drop = 0; drop < 3; drop++) {
+            runs(61_000, behindBy(0));
+            untilItChanges(hung());
+        }
+        var third = InstanceId.parse("pg-test-3");
+        var lastConfirmed = millis + 10_000;
+        do {
+            millis += 250;
+            var links = List.of(link(OTHER, 2, millis), link(third, 2, Math.min(millis, lastConfirmed)));
+            lag = lag.polled(
+                    new Epoch(2),
+                    List.of(OTHER, third),
+                    StandbySet.of(List.of(third)),
+                    links,
+                    new Lsn(millis),
+                    millis * 1_000_000);
+        } while (lag.lagging().contains(OTHER));
+
+        assertThat(millis - lastConfirmed).isBetween(1_000L, 1_250L);
+    }
+
+    @Test
     void timeInWhichThePrimaryStoodStillIsNoLag() {
         runs(5_000, behindBy(0));
         var before = List.of(link(OTHER, 2, millis - 100));
@@ -95,6 +118,11 @@ class StandbyLagTest {
         poll(before);
 
         assertThat(lag.lagging()).isEmpty();
+    }
+
+    private static StandbyLink link(InstanceId standby, long epoch, long flushed) {
+        var position = Optional.of(new Lsn(flushed));
+        return new StandbyLink(standby + "@" + epoch, "streaming", position, position, position);
     }
 
     private static LongFunction<List<StandbyLink>> behindBy(long lagMillis) {

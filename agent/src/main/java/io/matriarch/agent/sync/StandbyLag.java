@@ -1,4 +1,4 @@
-package io.matriarch.agent;
+package io.matriarch.agent.sync;
 
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.StandbyName;
@@ -22,9 +22,10 @@ import java.util.TreeMap;
  * @param polledAt the monotonic time of the last poll
  * @param positions where the primary's WAL ended at the polls of the last second and the one before, oldest first
  */
-record StandbyLag(Epoch epoch, long polledAt, List<Position> positions, SortedMap<InstanceId, Standby> standbys) {
+public record StandbyLag(
+        Epoch epoch, long polledAt, List<Position> positions, SortedMap<InstanceId, Standby> standbys) {
 
-    static final StandbyLag NONE = new StandbyLag(Epoch.NONE, 0, List.of(), new TreeMap<>());
+    public static final StandbyLag NONE = new StandbyLag(Epoch.NONE, 0, List.of(), new TreeMap<>());
 
     private static final long KEEPS_UP_WITHIN = Duration.ofSeconds(1).toNanos();
 
@@ -65,12 +66,12 @@ record StandbyLag(Epoch epoch, long polledAt, List<Position> positions, SortedMa
      */
     record Standby(Poll last, long behind, boolean lagging, long since, int drops) {
 
-        private Standby after(Poll poll, long elapsed, long now) {
+        private Standby after(Poll poll, boolean isNeeded, long elapsed, long now) {
             var total = poll.keepsUp() ? behind - recovered(elapsed) : last.keepsUp() ? behind : behind + elapsed;
             var owed = Math.clamp(total, 0, MOST_BEHIND);
             var hasFailed = !poll.keepsUp() && owed == MOST_BEHIND;
             if (lagging) {
-                return mayBeAdmitted(poll, now)
+                return mayBeAdmitted(poll, isNeeded, now)
                         ? new Standby(poll, 0, false, now, drops)
                         : new Standby(poll, owed, true, hasFailed || !poll.streams() ? now : since, drops);
             }
@@ -85,12 +86,15 @@ record StandbyLag(Epoch epoch, long polledAt, List<Position> positions, SortedMa
             return elapsed / RECOVERY_RATE;
         }
 
-        private boolean mayBeAdmitted(Poll poll, long now) {
-            return poll.isWell() && now - since >= admitAfter(drops).toNanos();
+        private boolean mayBeAdmitted(Poll poll, boolean isNeeded, long now) {
+            return poll.isWell()
+                    && now - since
+                            >= admitAfter(isNeeded && !poll.assigned() ? 0 : drops)
+                                    .toNanos();
         }
     }
 
-    StandbyLag {
+    public StandbyLag {
         positions = List.copyOf(positions);
         standbys = Collections.unmodifiableSortedMap(new TreeMap<>(standbys));
     }
@@ -100,7 +104,7 @@ record StandbyLag(Epoch epoch, long polledAt, List<Position> positions, SortedMa
     }
 
     /** After a poll of the primary of {@code current}, whose WAL ends at {@code end}. */
-    StandbyLag polled(
+    public StandbyLag polled(
             Epoch current,
             List<InstanceId> members,
             StandbySet assigned,
@@ -115,24 +119,38 @@ record StandbyLag(Epoch epoch, long polledAt, List<Position> positions, SortedMa
         while (trail.size() > 1 && now - trail.get(1).at() >= KEEPS_UP_WITHIN) {
             trail.removeFirst();
         }
+        var polls = new TreeMap<InstanceId, Poll>();
+        members.forEach(id -> polls.put(id, before.poll(id, current, assigned, links, trail.getFirst())));
+        // A standby that still waits for its admission is better than going on alone, which would cost a checkpoint
+        // too.
+        var isNeeded = polls.values().stream()
+                        .filter(poll -> poll.assigned() && poll.keepsUp())
+                        .count()
+                < assigned.acknowledgements();
         var next = new TreeMap<InstanceId, Standby>();
-        for (var id : members) {
-            var known = Optional.ofNullable(before.standbys.get(id));
-            var confirmed = confirmedBy(StandbyName.of(id, Optional.of(current)), links);
-            var flushed = confirmed
-                    .or(() -> known.map(standby -> standby.last().flushed()))
-                    .orElse(Lsn.ZERO);
-            var poll = new Poll(
-                    flushed,
-                    confirmed.isPresent(),
-                    flushed.isAtLeast(trail.getFirst().end()),
-                    assigned.standbys().contains(id));
-            next.put(
-                    id,
-                    known.map(standby -> standby.after(poll, elapsed, now))
-                            .orElseGet(() -> new Standby(poll, 0, !poll.assigned(), now, 0)));
-        }
+        polls.forEach((id, poll) -> next.put(
+                id,
+                before.standby(id)
+                        .map(standby -> standby.after(poll, isNeeded, elapsed, now))
+                        .orElseGet(() -> new Standby(poll, 0, !poll.assigned(), now, 0))));
         return new StandbyLag(current, nanos, trail, next);
+    }
+
+    private Poll poll(
+            InstanceId id, Epoch current, StandbySet assigned, List<PostgresReport.StandbyLink> links, Position due) {
+        var confirmed = confirmedBy(StandbyName.of(id, Optional.of(current)), links);
+        var flushed = confirmed
+                .or(() -> standby(id).map(standby -> standby.last().flushed()))
+                .orElse(Lsn.ZERO);
+        return new Poll(
+                flushed,
+                confirmed.isPresent(),
+                flushed.isAtLeast(due.end()),
+                assigned.standbys().contains(id));
+    }
+
+    private Optional<Standby> standby(InstanceId id) {
+        return Optional.ofNullable(standbys.get(id));
     }
 
     /** PostgreSQL does not count a standby that is still catching up. */
@@ -145,7 +163,7 @@ record StandbyLag(Epoch epoch, long polledAt, List<Position> positions, SortedMa
     }
 
     /** The standbys that must not be synchronous now. */
-    List<InstanceId> lagging() {
+    public List<InstanceId> lagging() {
         return standbys.entrySet().stream()
                 .filter(standby -> standby.getValue().lagging())
                 .map(Map.Entry::getKey)
@@ -153,9 +171,9 @@ record StandbyLag(Epoch epoch, long polledAt, List<Position> positions, SortedMa
     }
 
     /** Whether commits wait for {@code set} because of standbys that have to leave it. */
-    boolean holdsCommits(StandbySet set) {
+    public boolean holdsCommits(StandbySet set) {
         return set.standbys().stream()
-                        .flatMap(id -> Optional.ofNullable(standbys.get(id)).stream())
+                        .flatMap(id -> standby(id).stream())
                         .filter(standby -> standby.lagging() && !standby.last().keepsUp())
                         .count()
                 >= set.pledgesNeeded();
