@@ -96,7 +96,7 @@ class SimulateCommandTest {
         assertThat(simulate("--seeds", "1..5")).isZero();
         assertThat(out).contains("pg_rpo 0 B is met");
         assertThat(simulate("--seeds", "1..5", "--config", file.toString())).isZero();
-        assertThat(out).contains("pg_rpo 1.0 MiB is met");
+        assertThat(out).contains("pg_rpo 1 MiB is met");
     }
 
     @Test

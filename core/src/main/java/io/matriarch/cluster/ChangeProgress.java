@@ -5,6 +5,7 @@ import io.matriarch.cluster.internal.backup.RestoreProgress;
 import io.matriarch.cluster.internal.command.Promotion;
 import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.cluster.internal.common.MembershipProgress;
+import io.matriarch.cluster.internal.common.SwitchoverLease;
 import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;

@@ -2,6 +2,7 @@ package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.LostHosts;
+import io.matriarch.cluster.internal.common.SwitchoverLease;
 import io.matriarch.cluster.internal.drain.AwaitedReplay;
 import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.cluster.internal.host.HostProgress;

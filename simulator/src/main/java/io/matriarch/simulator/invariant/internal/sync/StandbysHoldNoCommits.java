@@ -1,6 +1,7 @@
 package io.matriarch.simulator.invariant.internal.sync;
 
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
@@ -208,7 +209,10 @@ public final class StandbysHoldNoCommits implements Checker {
     }
 
     private static boolean applies(ClusterState state) {
-        return state.settings().rpoBytes() == 0 && Declared.toGoOnAlone(state.settings());
+        return state.lifecycle() == Lifecycle.MANAGED
+                && state.handover().isEmpty()
+                && state.settings().rpoBytes() == 0
+                && Declared.toGoOnAlone(state.settings());
     }
 
     private List<Trouble> felt(long atNanos, long forNanos) {

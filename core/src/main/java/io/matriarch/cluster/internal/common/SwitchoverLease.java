@@ -1,17 +1,16 @@
-package io.matriarch.cluster;
+package io.matriarch.cluster.internal.common;
 
 import io.matriarch.cluster.internal.DecisionContext;
-import io.matriarch.cluster.internal.common.PrimaryLease;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import java.util.Optional;
 
 /** What a switchover needs of etcd: the primary's lease has to outlast its demotion, and the successor has to acquire the leader key. */
-record SwitchoverLease(DecisionContext context, LeadershipChange.Switchover change) {
+public record SwitchoverLease(DecisionContext context, LeadershipChange.Switchover change) {
 
     /** Why the switchover is aborted while the primary still serves. */
-    Optional<String> obstacle() {
+    public Optional<String> obstacle() {
         var seen = context.seen();
         if (primary().needsFailsafeMode()) {
             return Optional.of(change.from() + " cannot renew its lease in etcd");
@@ -31,7 +30,7 @@ record SwitchoverLease(DecisionContext context, LeadershipChange.Switchover chan
     }
 
     /** Until this holds the primary serves, and its clients are not held. */
-    boolean allowsStop() {
+    public boolean allowsStop() {
         return primary().allowsStop();
     }
 
@@ -40,7 +39,7 @@ record SwitchoverLease(DecisionContext context, LeadershipChange.Switchover chan
     }
 
     /** Why the switchover is aborted when the leader key is gone, and the primary has not stopped. */
-    Optional<String> expiry() {
+    public Optional<String> expiry() {
         if (!(context.seen().key() instanceof LeaderKey.Absent)) {
             return Optional.empty();
         }
