@@ -172,8 +172,9 @@ final class Takeover {
         var socket = files.deadmanSocket();
         var process = new DeadmanProcess(
                 socket, home.data(), AgentFiles.directory(Path.of(config.baseDirectory()), config.instance()));
+        var program = process.program();
         process.endAll(waiting);
-        process.start(new Vigil.Rest().line());
+        process.start(program, new Vigil.Rest().line());
         var connected = new ArrayList<SocketChannel>();
         if (!waiting.until(
                 waiting.deadline(STEP_TIMEOUT),

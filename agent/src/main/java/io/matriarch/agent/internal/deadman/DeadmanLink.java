@@ -210,6 +210,7 @@ public final class DeadmanLink implements Guardian {
     }
 
     private void replace() throws InterruptedException {
+        var program = process.program();
         Vigil vigil;
         synchronized (this) {
             vigil = froze.orElse(told).vigil();
@@ -219,7 +220,7 @@ public final class DeadmanLink implements Guardian {
             if (!process.endAll(waiting)) {
                 LOG.error("cannot kill the watchdog process");
             }
-            process.start(vigil.line());
+            process.start(program, vigil.line());
             var until = waiting.ticker().nanos() + patience.of(START_PATIENCE).toNanos();
             var found = call();
             while (found.isEmpty() && waiting.ticker().nanos() - until < 0) {

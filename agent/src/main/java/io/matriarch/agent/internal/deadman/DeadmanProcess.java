@@ -28,13 +28,22 @@ public record DeadmanProcess(Path socket, Path data, Path agent) {
     private static final Duration BETWEEN_KILLS = Duration.ofMillis(5);
 
     /**
+     * Installs and tries the program, which can wait for the disk. Call it while the old watchdog still runs.
+     *
+     * @return the argument for {@link #start}
+     */
+    public List<String> program() {
+        return WatchdogProgram.command(agent);
+    }
+
+    /**
      * Starts one in a session of its own.
      *
      * @param vigil what it shall do until it is told something else
      */
-    public void start(String vigil) throws IOException {
+    public void start(List<String> program, String vigil) throws IOException {
         var command = new ArrayList<>(List.of("setsid"));
-        command.addAll(WatchdogProgram.command(agent));
+        command.addAll(program);
         command.addAll(List.of(socket.toString(), data.toString(), vigil));
         var builder = new ProcessBuilder(command)
                 // Below where its agent works: who looks for all that belongs to this instance finds it.

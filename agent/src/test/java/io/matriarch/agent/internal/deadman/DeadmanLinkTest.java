@@ -22,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real deadmen, and nothing that they could kill. */
@@ -105,6 +106,38 @@ class DeadmanLinkTest {
                     return !acknowledged.isEmpty();
                 });
             }
+        }
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void theOldOneRunsUntilTheProgramOfTheNextIsReady() throws Exception {
+        try (var link = link()) {
+            link.begin(acknowledged::add);
+            link.tell(new Vigil.Guard(in(Duration.ofMinutes(1))));
+            Eventually.within(LIMIT, () -> !acknowledged.isEmpty());
+            // Reading a named pipe blocks, as on a stalled disk.
+            var program = process.agent().resolve("watchdog");
+            Files.delete(program);
+            assertThat(new ProcessBuilder("mkfifo", program.toString()).start().waitFor())
+                    .isZero();
+
+            // After another agent's order it hangs up at the next, as one of 0.5.0 does at an order that it cannot
+            // read.
+            long old;
+            try (var other = new Wire(SocketChannel.open(UnixDomainSocketAddress.of(process.socket())))) {
+                old = other.greeting().orElseThrow().processId();
+                other.say(new Wire.Order(1, new Vigil.Guard(in(Duration.ofMinutes(1))), Optional.empty()));
+                assertThat(other.order()).isPresent();
+            }
+            link.tell(new Vigil.Guard(in(Duration.ofMinutes(1))));
+            try (var _ = Files.newOutputStream(program)) {
+                assertThat(Processes.isAlive(old)).isTrue();
+                acknowledged.clear();
+            }
+
+            Eventually.within(LIMIT, () -> !acknowledged.isEmpty());
+            assertThat(Processes.isAlive(old)).isFalse();
         }
     }
 

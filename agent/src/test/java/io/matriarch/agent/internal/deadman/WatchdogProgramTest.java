@@ -297,7 +297,9 @@ class WatchdogProgramTest {
         }
         assertThat(WatchdogProgram.command(agent).getFirst()).endsWith(program == Program.JVM ? "/java" : "/watchdog");
         // With a deadline, so that it does not exit between two connections.
-        watchdog.start(new Vigil.Guard(System.nanoTime() + Duration.ofHours(2).toNanos()).line());
+        watchdog.start(
+                watchdog.program(),
+                new Vigil.Guard(System.nanoTime() + Duration.ofHours(2).toNanos()).line());
         Eventually.within(LIMIT, () -> {
             try (var _ = connect()) {
                 return true;
