@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.internal.host.MemberStatus;
 import java.time.Duration;
 import java.util.List;
@@ -22,19 +23,21 @@ import java.util.Optional;
  * @param round the last round of probes
  * @param unansweredNanos when the last round began that no member answered, if that was after the last contact
  * @param frozenUntil when the watchdog ends the early freeze by itself
- * @param watchdogPrepared whether this agent has given the watchdog an order of that kind
+ * @param endedNanos when this agent last told the watchdog to end an early freeze, which is also its first order of that kind
+ * @param outdated the last epoch of this primary in which a member has named a later one
  */
 record Isolation(
         long contactNanos,
         Round round,
         Optional<Long> unansweredNanos,
         Optional<Long> frozenUntil,
-        boolean watchdogPrepared) {
+        Optional<Long> endedNanos,
+        Optional<Epoch> outdated) {
 
     private static final Duration SHORTEST_DELAY = Duration.ofSeconds(2);
 
-    /** After {@code wal_receiver_timeout} a standby no longer tells the decider when it last heard the primary. */
-    private static final Duration LONGEST_DELAY = Duration.ofSeconds(12);
+    /** A WAL receiver ends after its {@code tcp_user_timeout} of 8 s, and the decider no longer learns when it last heard the primary. */
+    private static final Duration LONGEST_DELAY = Duration.ofSeconds(7);
 
     /** How long before the end of the delay the primary is frozen. */
     private static final Duration HEAD_START = Duration.ofMillis(500);
@@ -47,11 +50,20 @@ record Isolation(
     /** An older round was followed by a stall of this agent, and the network may be back. */
     private static final Duration EVIDENCE_LIFE = ROUND.multipliedBy(3);
 
-    /** @param pending how many members' results are outstanding */
-    record Round(long id, long sentNanos, int pending) {}
+    /**
+     * @param pending how many members' results are outstanding
+     * @param confirms whether a member has named this primary's epoch
+     */
+    record Round(long id, long sentNanos, int pending, boolean confirms) {}
 
     static Isolation none(long now) {
-        return new Isolation(now, new Round(0, now, 0), Optional.empty(), Optional.empty(), false);
+        return new Isolation(
+                now,
+                new Round(0, now, 0, false),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     boolean isFrozen() {
@@ -64,7 +76,7 @@ record Isolation(
             whileFrozen(turn);
         }
         var delay = delay(turn);
-        if (delay.isPresent() && !turn.isolation.watchdogPrepared) {
+        if (delay.isPresent() && turn.isolation.endedNanos.isEmpty()) {
             // A watchdog of 0.5.0 is replaced now, and a new one continues a server that a lost one has left frozen.
             order(turn, Optional.empty());
         }
@@ -148,9 +160,9 @@ record Isolation(
             return;
         }
         var members = others(turn);
-        var round = new Round(turn.nextId(), turn.now, members.size());
-        turn.isolation =
-                new Isolation(own.contactNanos, round, own.unansweredNanos, own.frozenUntil, own.watchdogPrepared);
+        var round = new Round(turn.nextId(), turn.now, members.size(), false);
+        turn.isolation = new Isolation(
+                own.contactNanos, round, own.unansweredNanos, own.frozenUntil, own.endedNanos, own.outdated);
         members.forEach(member -> turn.act(new Action.ProbeMember(round.id, member, ROUND)));
         askOrchestrators(turn);
     }
@@ -175,31 +187,52 @@ record Isolation(
 
     // Answers
 
+    /** The REST port has no login, so a later epoch there counts as no answer, and only keeps the other members from ending the freeze. */
     static void probed(Turn turn, Input.MemberProbed probed) {
         var own = turn.isolation;
         if (probed.id() != own.round.id) {
             return;
         }
-        var round = new Round(own.round.id, own.round.sentNanos, own.round.pending - 1);
+        var epoch = turn.pledge.accepted();
+        var named = epochOfThisSystem(turn, probed.result());
+        var isLater = named.filter(epoch::isBefore).isPresent();
+        var round = new Round(
+                own.round.id,
+                own.round.sentNanos,
+                own.round.pending - 1,
+                own.round.confirms || named.equals(Optional.of(epoch)));
         var failed = round.pending == 0 && round.sentNanos - own.contactNanos > 0;
         turn.isolation = new Isolation(
                 own.contactNanos,
                 round,
                 failed ? Optional.of(round.sentNanos) : own.unansweredNanos,
                 own.frozenUntil,
-                own.watchdogPrepared);
-        switch (probed.result()) {
-            case MemberProbe.Result.NoAnswer() -> {}
-            case MemberProbe.Result.Accepted accepted when isOfThisEpoch(turn, accepted) -> confirmed(turn);
-            case MemberProbe.Result.Accepted _, MemberProbe.Result.Unknown() -> reached(turn);
+                own.endedNanos,
+                isLater ? Optional.of(epoch) : own.outdated);
+        if (!isLater && !(probed.result() instanceof MemberProbe.Result.NoAnswer)) {
+            // The result can come a request's timeout after the handshake.
+            reachedAt(turn, round.sentNanos);
+        }
+        if (isConfirmedByMembers(turn)) {
+            thawIfFrozen(turn);
         }
     }
 
-    /** The REST port has no login, so a later epoch there ends nothing. */
-    private static boolean isOfThisEpoch(Turn turn, MemberProbe.Result.Accepted accepted) {
-        return turn.pledge.assignment().orElse(null) instanceof Lead lead
-                && lead.epoch().equals(accepted.epoch())
-                && lead.system().equals(Optional.of(accepted.system()));
+    private static Optional<Epoch> epochOfThisSystem(Turn turn, MemberProbe.Result result) {
+        return result instanceof MemberProbe.Result.Accepted(var system, var epoch)
+                        && turn.pledge.assignment().orElse(null) instanceof Lead lead
+                        && lead.system().equals(Optional.of(system))
+                ? Optional.of(epoch)
+                : Optional.empty();
+    }
+
+    /** The whole round is waited for, because the first member to answer may have missed a failover. */
+    private static boolean isConfirmedByMembers(Turn turn) {
+        return turn.isolation.round.pending == 0 && turn.isolation.round.confirms && !hasHeardOfLaterEpoch(turn);
+    }
+
+    private static boolean hasHeardOfLaterEpoch(Turn turn) {
+        return turn.isolation.outdated.equals(Optional.of(turn.pledge.accepted()));
     }
 
     static void etcdAnswered(Turn turn, LeaseAnswer answer) {
@@ -216,13 +249,23 @@ record Isolation(
 
     /** The primary is not isolated. That prevents an early freeze and does not end one, because a successor may exist. */
     static void reached(Turn turn) {
-        var own = turn.isolation;
-        turn.isolation = new Isolation(turn.now, own.round, Optional.empty(), own.frozenUntil, own.watchdogPrepared);
+        reachedAt(turn, turn.now);
     }
 
-    /** A member, etcd or a decider has answered, and knows of no later epoch. */
+    private static void reachedAt(Turn turn, long nanos) {
+        var own = turn.isolation;
+        var contact = nanos - own.contactNanos > 0 ? nanos : own.contactNanos;
+        turn.isolation =
+                new Isolation(contact, own.round, Optional.empty(), own.frozenUntil, own.endedNanos, own.outdated);
+    }
+
+    /** A synchronous standby, etcd or a decider has answered, and knows of no later epoch. */
     static void confirmed(Turn turn) {
         reached(turn);
+        thawIfFrozen(turn);
+    }
+
+    private static void thawIfFrozen(Turn turn) {
         if (turn.isolation.isFrozen() && WriteDeadline.mayFreeze(turn)) {
             thaw(turn);
         }
@@ -230,7 +273,7 @@ record Isolation(
 
     // The watchdog
 
-    /** An overdue heartbeat write stays overdue, because W6 relies on that. */
+    /** An overdue heartbeat write stays overdue, because W6 relies on that. A later {@code awakeSince} would move the write deadline. */
     private static void thaw(Turn turn) {
         order(turn, Optional.empty());
         ServerNews.thawed(turn);
@@ -238,7 +281,8 @@ record Isolation(
 
     private static void order(Turn turn, @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Long> until) {
         var own = turn.isolation;
-        turn.isolation = new Isolation(own.contactNanos, own.round, own.unansweredNanos, until, true);
+        var ended = until.isEmpty() ? Optional.of(turn.now) : own.endedNanos;
+        turn.isolation = new Isolation(own.contactNanos, own.round, own.unansweredNanos, until, ended, own.outdated);
         turn.act(new Action.FreezeUntil(until.orElse(turn.now)));
     }
 }

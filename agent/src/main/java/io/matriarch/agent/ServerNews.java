@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Keeps {@link ServerView} up to date with polls of the server and with the work that begins and ends on it. */
 final class ServerNews {
@@ -315,8 +316,9 @@ final class ServerNews {
                 ? deadline.freezeNanos() > 0
                 : FrozenPrimary.isShownBy(turn.server.seen())
                         && report.state() == ServerState.UNKNOWN
-                        && !turn.hasCome(deadline.awakeSince()
-                                + turn.timings().tolerance().toNanos());
+                        && Stream.concat(Stream.of(deadline.awakeSince()), turn.isolation.endedNanos().stream())
+                                .anyMatch(thawed -> !turn.hasCome(
+                                        thawed + turn.timings().tolerance().toNanos()));
     }
 
     static void storageChanged(Turn turn, StorageView next) {

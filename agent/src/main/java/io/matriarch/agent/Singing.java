@@ -4,6 +4,7 @@ import io.matriarch.agent.Action.Count;
 import io.matriarch.agent.Canary.Flight;
 import io.matriarch.agent.Canary.Line;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.agent.Assignment.Lead;
@@ -18,11 +19,6 @@ import java.util.Optional;
  * shows that commits hang, though the server may answer every other question.
  */
 final class Singing {
-
-    /** In quorum mode: authority has to outlast one that is lost. */
-    private static final Duration COUNTED_BEAT = Duration.ofMillis(500);
-
-    private static final Duration PLAIN_BEAT = Duration.ofSeconds(1);
 
     /** A counted one that takes this long waits for standbys, or for the disk: a plain one finds out. */
     private static final Duration DOUBT = Duration.ofMillis(500);
@@ -74,11 +70,13 @@ final class Singing {
         }
         var count = count(turn, goal.get());
         if (count.isPresent() && isToSing(turn, turn.canary.counted())) {
-            turn.canary = turn.canary.withCounted(sent(turn, turn.canary.counted(), count, COUNTED_BEAT));
+            turn.canary =
+                    turn.canary.withCounted(sent(turn, turn.canary.counted(), count, FailoverDelay.QUORUM_HEARTBEAT));
         }
         var inDoubt = awaitsStandbys(turn);
         if ((count.isEmpty() || inDoubt) && isToSing(turn, turn.canary.plain())) {
-            turn.canary = turn.canary.withPlain(sent(turn, turn.canary.plain(), Optional.empty(), PLAIN_BEAT));
+            turn.canary = turn.canary.withPlain(
+                    sent(turn, turn.canary.plain(), Optional.empty(), FailoverDelay.PLAIN_HEARTBEAT));
         }
     }
 

@@ -116,6 +116,8 @@ final class AgentWorld {
     /** What the other member answers a primary. */
     MemberProbe.Result memberAnswer = new MemberProbe.Result.Unknown();
 
+    long memberMillis = 1;
+
     // PostgreSQL
     Optional<ServerRole> running = Optional.empty();
     DataDirectory disk = new DataDirectory.Absent();
@@ -557,7 +559,7 @@ final class AgentWorld {
             case Action.FreezeUntil(var until) -> frozenUntil = until;
             case Action.ProbeMember(var id, var _, var patience) ->
                 after(
-                        memberAnswer instanceof MemberProbe.Result.NoAnswer ? patience.toMillis() : 1,
+                        memberAnswer instanceof MemberProbe.Result.NoAnswer ? patience.toMillis() : memberMillis,
                         new Input.MemberProbed(id, memberAnswer));
             case Action.Backup backup -> backups.add(backup);
             case Action.Restore restore -> restores.add(restore);

@@ -17,6 +17,7 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.internal.report.FrozenPrimary;
 import io.matriarch.protocol.internal.sync.DeadlineWaiver;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
@@ -112,6 +113,11 @@ class IsolationTest {
         assertThat(world.runs(ofMillis(520)).isFrozen()).isTrue();
         assertThat(world.vigil).isEqualTo(new Vigil.Rest());
         assertThat(world.onDisk.waiver()).isPresent();
+    }
+
+    @Test
+    void withALongDelayFreezesWhileTheWalReceiversOfItsStandbysStillRun() {
+        assertThat(isolated(primary(12)).runs(ofMillis(6_510)).isFrozen()).isTrue();
     }
 
     @Test
@@ -211,6 +217,58 @@ class IsolationTest {
             world.memberAnswer = answer;
             assertThat(world.runs(ofSeconds(2)).isFrozen()).isTrue();
         }
+    }
+
+    @Test
+    void aMemberOfALaterEpochIsNoContact() {
+        var world = isolated(primary(3));
+        world.memberAnswer = new Result.Accepted(SYSTEM, new Epoch(2));
+
+        assertThat(world.runs(ofMillis(2_510)).isFrozen()).isTrue();
+    }
+
+    @Test
+    void afterALaterEpochNoMemberThawsItButEtcdDoes() {
+        var world = frozenEarly();
+        world.memberAnswer = new Result.Accepted(SYSTEM, new Epoch(2));
+        world.runs(ofSeconds(1)).memberAnswer = SAME_EPOCH;
+        assertThat(world.runs(ofSeconds(1)).isFrozen()).isTrue();
+
+        world.etcdAnswers = true;
+        assertRunsOn(world.runs(ofMillis(1_600)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aRequestThatTimesOutAfterTheHandshakeDoesNotPutOffTheFreeze(int delaySeconds) {
+        var world = isolated(primary(delaySeconds));
+        world.memberAnswer = new Result.Unknown();
+        world.memberMillis = 1_000;
+        while (world.actions.stream().noneMatch(Action.ProbeMember.class::isInstance)) {
+            world.runs(ofMillis(10));
+        }
+        world.memberAnswer = new Result.NoAnswer();
+
+        assertThat(world.runs(ofSeconds(delaySeconds).minusMillis(490)).isFrozen())
+                .isTrue();
+    }
+
+    @Test
+    void pollsThatItMissesAfterTheThawAreExplainedByTheFreeze() {
+        var world = frozenEarly();
+        world.silent = true;
+        world.memberAnswer = SAME_EPOCH;
+
+        assertThat(world.runs(ofSeconds(2)).isFrozen()).isFalse();
+        assertThat(FrozenPrimary.isShownBy(world.postgres())).isTrue();
+    }
+
+    @Test
+    void itsReportTellsAnEarlyFreezeFromThatOfTheWriteDeadline() {
+        var world = frozenEarly();
+
+        assertThat(FrozenPrimary.failure(world.report())).contains("frozen before its write deadline");
+        assertThat(FrozenPrimary.failure(world.runs(ofSeconds(6)).report())).contains("frozen at its write deadline");
     }
 
     @Test

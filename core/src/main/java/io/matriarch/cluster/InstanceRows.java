@@ -27,6 +27,7 @@ import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.report.FrozenPrimary;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
@@ -260,10 +261,10 @@ final class InstanceRows {
                         .flatMap(AgentReport::ailment)
                         .filter(found -> !beingBuilt || found != AgentReport.Ailment.LAG_ON_RECORD)
                         .map(AgentReport.Ailment::words));
-        var error = node.postgres()
-                .filter(server -> server.state() == PostgresReport.ServerState.UNKNOWN
-                        || server.state() == PostgresReport.ServerState.STARTING)
-                .flatMap(PostgresReport::failure)
+        var error = node.report()
+                .filter(report -> report.postgres().state() == PostgresReport.ServerState.UNKNOWN
+                        || report.postgres().state() == PostgresReport.ServerState.STARTING)
+                .flatMap(FrozenPrimary::failure)
                 .map("PostgreSQL: %s"::formatted);
         var obstacle =
                 ailment.or(() -> node.report().flatMap(AgentReport::obstacle)).or(() -> error);

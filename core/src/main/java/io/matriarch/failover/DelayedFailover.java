@@ -19,6 +19,10 @@ import java.util.TreeSet;
 /** Holds back the fencing and replacement of an unreachable primary for {@code pg_failover_delay}. It never permits anything. */
 record DelayedFailover(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
 
+    /** After this a report of the primary was lost, and is not only late. */
+    private static final Duration REPORT_MISSED =
+            FailoverDelay.REPORT_INTERVAL.multipliedBy(3).dividedBy(2);
+
     /** What becomes of the answer of the durability mode's rule, while the delay is in force. */
     Assessment applyTo(Assessment answer) {
         var passed = "; pg_failover_delay (%d s) has passed".formatted(delay().toSeconds());
@@ -68,7 +72,19 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
             return false;
         }
         var earliest = now.minus(FailoverDelay.afterLastReport(state.settings()));
-        return primary().reportedAfter(earliest) || hasSentWalAfter(earliest.plus(FailoverDelay.REPORT_INTERVAL));
+        return primary().reportedAfter(earliest)
+                || hasSentWalAfter(earliest.plus(FailoverDelay.REPORT_INTERVAL).minus(idleTime()));
+    }
+
+    /** How long after its last WAL the cut can have come. If its reports ended together with its WAL, they give that bound. */
+    private Duration idleTime() {
+        if (primary()
+                .reportedAt()
+                .filter(at -> !hasSentWalAfter(at.plus(REPORT_MISSED)))
+                .isPresent()) {
+            return Duration.ZERO;
+        }
+        return state.isQuorum() ? FailoverDelay.QUORUM_HEARTBEAT : FailoverDelay.PLAIN_HEARTBEAT;
     }
 
     private boolean hasSentWalAfter(Instant moment) {

@@ -8,6 +8,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.report.FrozenPrimary;
 import io.matriarch.protocol.internal.site.SiteReport;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
@@ -239,6 +240,8 @@ public sealed interface LeaderCondition {
                         role,
                         lease,
                         ailment,
-                        server.failure().map(why -> " (" + why + ")").orElse(""));
+                        FrozenPrimary.failure(report)
+                                .map(why -> " (" + why + ")")
+                                .orElse(""));
     }
 }

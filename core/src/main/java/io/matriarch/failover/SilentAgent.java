@@ -55,6 +55,10 @@ record SilentAgent(ClusterState state, Leadership leader, Observations seen, Tim
     }
 
     String reasonToWait() {
+        if (primary().word().filter(FrozenPrimary::isEarly).isPresent()) {
+            return "the primary was frozen before its write deadline and its host is reachable: it has %d s to thaw"
+                    .formatted(timeout().toSeconds());
+        }
         return "the primary is frozen at its write deadline and its host is reachable: it has %d s to get the leader key back"
                 .formatted(timeout().toSeconds());
     }

@@ -11,8 +11,11 @@ import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DelayedFailoverTest {
 
@@ -28,6 +31,21 @@ class DelayedFailoverTest {
                 .isInstanceOfSatisfying(
                         RevocationStarted.class,
                         started -> assertThat(started.reason()).endsWith("pg_failover_delay (8 s) has passed"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 400, 3300", "true, 2000, 3700", "false, 2000, 4400"})
+    void allowsForAHeartbeatAfterTheLastWalOnlyIfTheReportsEndedBeforeIt(
+            boolean quorum, long walAfterReportMillis, long waitMillis) {
+        var scene = (quorum ? aQuorumCluster() : aCluster()).withFailoverDelay(3);
+        scene.primaryAt(1, END).hostVanishes(1).after(Duration.ofMillis(walAfterReportMillis));
+        var lastWal = scene.now();
+        silentSince(scene.after(Duration.ofSeconds(2)), lastWal).react();
+
+        assertThat(isRunning(silentSince(scene.after(Duration.ofMillis(waitMillis - 2_001)), lastWal)))
+                .isTrue();
+        assertThat(isRunning(silentSince(scene.after(Duration.ofMillis(1)), lastWal)))
+                .isFalse();
     }
 
     @Test
@@ -144,6 +162,18 @@ class DelayedFailoverTest {
         return scene.after(Duration.ofMillis(afterMillis))
                 .cutOffStandbyAt(2, END)
                 .cutOffStandbyAt(3, END);
+    }
+
+    private static Scene silentSince(Scene scene, Instant lastWal) {
+        var silence = Duration.between(lastWal, scene.now());
+        return scene.unheardStandbyAt(2, END, silence).unheardStandbyAt(3, END, silence);
+    }
+
+    private static boolean isRunning(Scene scene) {
+        var state = scene.state();
+        return new DelayedFailover(
+                        state, state.leader().orElseThrow(), scene.seen(), Timings.of(state.settings()), scene.now())
+                .isRunning();
     }
 
     private static void assertDelayed(Scene scene) {

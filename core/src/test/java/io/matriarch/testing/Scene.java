@@ -502,6 +502,13 @@ public final class Scene {
         return silentStandbyAt(seq, lsn, HostProbe.Result.NO_ANSWER);
     }
 
+    /** The same while its WAL receiver still waits. */
+    public Scene unheardStandbyAt(int seq, String lsn, Duration silence) {
+        report(seq, server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), lsn, true, silence), Optional.empty());
+        var probe = new HostProbe(new NodeAddress("10.10.10.11"), HostProbe.Result.NO_ANSWER);
+        return adding(seq, Optional.of(probe), Optional.empty());
+    }
+
     /** A standby that receives nothing, and what the host of the first leader answers it. */
     public Scene silentStandbyAt(int seq, String lsn, HostProbe.Result answer) {
         report(seq, server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), lsn, false), Optional.empty());
@@ -795,6 +802,11 @@ public final class Scene {
     }
 
     private PostgresReport server(ServerState what, Optional<ServerRole> role, String lsn, boolean linked) {
+        return server(what, role, lsn, linked, linked ? Duration.ofMillis(100) : Duration.ofSeconds(60));
+    }
+
+    private PostgresReport server(
+            ServerState what, Optional<ServerRole> role, String lsn, boolean linked, Duration silence) {
         var timeline = state.leader().map(leader -> leader.timeline()).orElse(new Timeline(1));
         var isStandby = role.filter(r -> r == ServerRole.STANDBY).isPresent();
         return new PostgresReport(
@@ -808,7 +820,7 @@ public final class Scene {
                         ? Optional.of(new Upstream(
                                 Optional.of(new NodeAddress("10.10.10.11")),
                                 linked,
-                                Optional.of(linked ? Duration.ofMillis(100) : Duration.ofSeconds(60)),
+                                Optional.of(silence),
                                 Optional.of(Lsn.parse(lsn))))
                         : Optional.empty(),
                 role.filter(r -> r == ServerRole.PRIMARY).isPresent() ? List.of(link(1), link(2), link(3)) : List.of(),

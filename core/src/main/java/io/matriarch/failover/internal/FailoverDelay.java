@@ -15,6 +15,12 @@ public final class FailoverDelay {
     /** How often the agent of a primary reports. */
     public static final Duration REPORT_INTERVAL = Duration.ofMillis(500);
 
+    /** How often a primary makes a heartbeat write that standbys acknowledge. Its write deadline has to outlast one that is lost. */
+    public static final Duration QUORUM_HEARTBEAT = Duration.ofMillis(500);
+
+    /** How often it makes one that waits for no standby. */
+    public static final Duration PLAIN_HEARTBEAT = Duration.ofSeconds(1);
+
     private FailoverDelay() {}
 
     public static Duration of(ClusterSettings settings) {

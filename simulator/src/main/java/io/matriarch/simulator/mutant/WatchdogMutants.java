@@ -252,7 +252,7 @@ final class WatchdogMutants {
                         "a primary that members answer is frozen early",
                         Exposure.kept("primary-reaches-only-members"),
                         EARLY,
-                        skipCall(ISOLATION + "probed", ISOLATION + "confirmed")),
+                        skipCall(ISOLATION + "probed", ISOLATION + "reachedAt")),
                 mutant(
                         "etcd-not-heard",
                         "a primary that etcd answers is frozen early",
@@ -293,13 +293,19 @@ final class WatchdogMutants {
                         "an early freeze outlasts a blip until an old connection recovers",
                         Exposure.kept("isolation-as-long-as-the-delay"),
                         EARLY,
-                        alwaysReturn(ISOLATION + "isOfThisEpoch", FALSE)),
+                        alwaysReturn(ISOLATION + "isConfirmedByMembers", FALSE)),
                 mutant(
                         "thawed-by-a-later-epoch",
                         "a member that follows the successor thaws the old primary",
                         Exposure.kept("isolated-primary-reaches-its-successor"),
                         EARLY,
-                        alwaysReturn(ISOLATION + "isOfThisEpoch", TRUE)),
+                        alwaysReturn(ISOLATION + "isConfirmedByMembers", TRUE)),
+                mutant(
+                        "thawed-by-an-outdated-member",
+                        "a member that has missed the failover thaws the old primary",
+                        Exposure.kept("isolated-primary-reaches-an-outdated-member"),
+                        EARLY,
+                        alwaysReturn(ISOLATION + "hasHeardOfLaterEpoch", FALSE)),
                 mutant(
                         "frozen-early-through-a-later-epoch",
                         "a primary that was frozen early is not killed when its agent accepts a later epoch",
@@ -324,6 +330,12 @@ final class WatchdogMutants {
                         Exposure.kept("isolated-after-losing-the-orchestrator"),
                         EARLY,
                         alwaysReturn(DELAY + "hasSentWalAfter", FALSE)),
+                mutant(
+                        "delay-counted-from-the-last-wal",
+                        "an idle primary that the orchestrator has lost is replaced after an isolation within the delay",
+                        Exposure.kept("idle-primary-has-a-blip-after-losing-the-orchestrator"),
+                        EARLY,
+                        callYields(DELAY + "idleTime", "java.util.Optional#isPresent", TRUE)),
                 mutant(
                         "return-noticed-late",
                         "standbys pause between their probes of a primary that is waited for",

@@ -33,6 +33,12 @@ public final class IsolatedPrimariesFreeze implements Checker {
     /** The agents need a moment to hear of a pause. */
     private static final long PAUSE_KNOWN = 3 * SECOND;
 
+    /** Two cuts that are closer look like one to the decider. */
+    private static final long CUTS_APART = 3 * SECOND / 2;
+
+    /** For so long a standby can tell when it last heard the primary. */
+    private static final long LAST_WAL_KNOWN = 7 * SECOND;
+
     private final Scene scene;
     private final Waivers waivers;
     private final Verdicts verdicts;
@@ -52,9 +58,7 @@ public final class IsolatedPrimariesFreeze implements Checker {
         switch (happening) {
             case Happening.BecameWritable became -> {
                 if (frozenEarly.containsKey(became.instance()) && isKnownToBeReplaced(became.instance())) {
-                    violated(
-                            atNanos,
-                            "%s is thawed although all members have a later epoch".formatted(became.instance()));
+                    violated(atNanos, "%s is thawed although a member has a later epoch".formatted(became.instance()));
                 }
                 freezeEnded(atNanos, became.instance());
                 scene.writable().stream()
@@ -110,16 +114,17 @@ public final class IsolatedPrimariesFreeze implements Checker {
                 || fault.kind().area() == FaultArea.ORCHESTRATOR;
     }
 
-    /** Where only the network has failed, so that no agent or orchestrator is behind the times. */
+    /** Where only the network has failed, and the primary regains all members at once. Some of them may still have its epoch. */
     private boolean isKnownToBeReplaced(InstanceId instance) {
         return !scene.writable().isEmpty()
                 && scene.troubles().all().stream()
-                        .allMatch(trouble ->
-                                trouble.hits(instance) && trouble.fault().kind().area() == FaultArea.NETWORK)
+                        .allMatch(trouble -> (trouble.hits(instance)
+                                        && trouble.fault().kind().area() == FaultArea.NETWORK)
+                                || trouble.fault() instanceof Fault.CutFromOrchestrators
+                                || trouble.fault() instanceof Fault.CutFromEtcd)
                 && scene.journal().stream()
                         .flatMap(state -> state.instances().keySet().stream())
-                        .filter(member -> !member.equals(instance))
-                        .allMatch(member -> scene.pledgedBy(instance).isBefore(scene.pledgedBy(member)));
+                        .anyMatch(member -> scene.pledgedBy(instance).isBefore(scene.pledgedBy(member)));
     }
 
     private void froze(long atNanos, InstanceId instance) {
@@ -242,18 +247,28 @@ public final class IsolatedPrimariesFreeze implements Checker {
         }
     }
 
-    /** The only fault so far but for those of orchestrators, if it is an isolation that has ended within the delay. */
+    /** The only fault so far but for the loss of orchestrators or clients, if it is an isolation that has ended within the delay. */
     private Optional<Trouble> blip() {
         var faults = scene.troubles().all().stream()
-                .filter(trouble -> !(trouble.fault() instanceof Fault.OrchestratorsDown))
+                .filter(trouble -> !(trouble.fault() instanceof Fault.OrchestratorsDown)
+                        && !(trouble.fault() instanceof Fault.CutFromClients))
                 .toList();
         return faults.stream()
+                .filter(cut -> cut.fault() instanceof Fault.NodeCutOff)
                 .findFirst()
-                .filter(cut -> faults.size() == 1
-                        && cut.fault() instanceof Fault.NodeCutOff
-                        && cut.beganNanos() >= scene.builtNanos()
-                        && delayNanos() >= 2 * SECOND
-                        && cut.endedNanos() - cut.beganNanos() <= delayNanos());
+                .filter(cut ->
+                        faults.stream().allMatch(other -> other.equals(cut) || hidesFromOrchestrators(other, cut))
+                                && cut.beganNanos() >= scene.builtNanos()
+                                && delayNanos() >= 2 * SECOND
+                                && cut.endedNanos() - cut.beganNanos() <= delayNanos());
+    }
+
+    /** Whether the orchestrators had lost that node before, so that the delay counts from its standbys' last WAL. */
+    private static boolean hidesFromOrchestrators(Trouble earlier, Trouble cut) {
+        return earlier.fault() instanceof Fault.CutFromOrchestrators
+                && earlier.on().equals(cut.on())
+                && cut.beganNanos() - earlier.beganNanos() >= CUTS_APART
+                && cut.endedNanos() - cut.beganNanos() <= LAST_WAL_KNOWN;
     }
 
     private long delayNanos() {
