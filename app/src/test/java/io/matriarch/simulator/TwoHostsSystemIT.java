@@ -45,14 +45,12 @@ final class TwoHostsSystemIT {
 
     private static void prepare(Lab lab) throws Exception {
         var inventory = lab.files().inventory();
-        lab.api()
-                .apply(
-                        inventory.toString(),
-                        Files.readString(inventory)
-                                .replace(
-                                        "vars:\n",
-                                        "vars:\n        pg_sync_strict: false\n        pg_sync_node_count: 1\n"
-                                                + "        pg_failover_delay: 3s\n"));
+        lab.api().apply(inventory.toString(), Files.readString(inventory).replace("vars:\n", """
+                                        vars:
+                                                pg_sync_strict: false
+                                                pg_sync_node_count: 1
+                                                pg_failover_delay: 3s
+                                        """));
         try (var connection = ServiceClients.connect(lab.url(lab.hosts().getFirst()), lab.login());
                 var statement = connection.createStatement()) {
             statement.execute(WriteLedger.TABLE);
