@@ -22,7 +22,8 @@ public final class SchemaEvolution {
     /** Every step this product has taken since its first release. Only ever appended to. */
     public static final List<Upcaster> SHIPPED = List.of(
             Upcaster.from(new Manifest("cluster-state", 6), json -> json),
-            Upcaster.from(new Manifest("cluster-state", 7), json -> json));
+            Upcaster.from(new Manifest("cluster-state", 7), json -> json),
+            Upcaster.from(new Manifest("cluster-state", 8), json -> json));
 
     private final Set<Manifest> current;
     private final Map<Manifest, Upcaster> steps = new LinkedHashMap<>();

@@ -23,7 +23,7 @@ public final class JournalCodec {
      * The manifest of a snapshot. Its version goes up whenever {@link ClusterState}, or what an event does to it, changes: then
      * a recovery skips older snapshots, which costs a replay, and no live state is ever made of half of an old one.
      */
-    public static final Manifest SNAPSHOT = new Manifest("cluster-state", 8);
+    public static final Manifest SNAPSHOT = new Manifest("cluster-state", 9);
 
     private final SchemaEvolution evolution;
 

@@ -57,6 +57,13 @@ class ReleasedEventsTest {
         return roundTrips(lines);
     }
 
+    @TestFactory
+    Stream<DynamicTest> aSnapshotWithTheFieldsOfFormat6LosesNothing() throws IOException {
+        var lines = Files.readAllLines(Path.of("src/test/resources/released/format-6.jsonl"));
+        assertThat(String.join("", lines)).contains("cluster-state.v9", "\"afterCrash\"", "\"candidate\"");
+        return roundTrips(lines);
+    }
+
     private Stream<DynamicTest> roundTrips(List<String> lines) {
         return lines.stream()
                 .map(line -> DynamicTest.dynamicTest(line.substring(0, line.indexOf(',')), () -> {
