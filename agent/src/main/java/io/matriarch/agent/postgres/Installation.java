@@ -58,7 +58,8 @@ final class Installation {
     private final AutoConfiguration altered;
     private final ReplicationLogin login;
     private final CheckpointerProof checkpointer = new CheckpointerProof();
-    private Optional<String> setInPause = Optional.empty();
+    private volatile Optional<String> setInPause = Optional.empty();
+    private String lastRead = "";
     private volatile Optional<PoolerVersion> pooler = Optional.empty();
 
     Installation(
@@ -194,16 +195,26 @@ final class Installation {
         files.update(file, Configuration.withWaitsFor(Files.readString(file), waitsFor));
     }
 
-    /** An editor may save a copy from before {@link #waitForInPause}. Returns whether the server has to read its configuration. */
+    /**
+     * An editor may save a copy from before {@link #waitForInPause}. It may also be in the middle of writing, so the file has to be the same
+     * at two calls. Returns whether the server has to read its configuration.
+     */
     synchronized boolean restoreWaitsFor() throws IOException {
-        if (setInPause.isEmpty() || setInPause.get().equals(waitsFor())) {
+        var wanted = setInPause;
+        if (wanted.isEmpty()) {
             return false;
         }
-        waitForInPause(setInPause.get());
+        var before = lastRead;
+        lastRead = Files.readString(home.data().resolve("postgresql.conf"));
+        if (lastRead.isEmpty() || !lastRead.equals(before) || wanted.get().equals(Configuration.waitsForIn(lastRead))) {
+            return false;
+        }
+        waitForInPause(wanted.get());
         return true;
     }
 
-    synchronized void pauseEnded() {
+    /** A pause has begun or ended. */
+    void forgetPause() {
         setInPause = Optional.empty();
     }
 

@@ -424,7 +424,9 @@ public final class LocalPostgres implements PostgresServer {
     public void handsOff(boolean on) {
         if (server.handsOff && !on) {
             wal.grows();
-            installation.pauseEnded();
+        }
+        if (server.handsOff != on) {
+            installation.forgetPause();
         }
         server.handsOff = on;
     }
