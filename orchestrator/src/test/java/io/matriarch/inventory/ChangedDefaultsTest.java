@@ -115,12 +115,21 @@ final class ChangedDefaultsTest {
     }
 
     @Test
-    void aPromotableMembersOwnSynchronousCommitIsADeclaration() {
+    void synchronousCommitIsADeclarationOnlyWhereEveryPromotableMemberLowersIt() {
         var lowered = ", pg_parameters: { synchronous_commit: off }";
-        var text = text("", REPLICA + lowered);
+        var one = text("", REPLICA + lowered);
+        var all = one.replace("pg_role: primary", "pg_role: primary" + lowered);
 
-        assertThat(durability(text)).isEqualTo(ASYNC);
-        assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(spec(text)))).isEmpty();
+        assertThat(durability(all)).isEqualTo(ASYNC);
+        assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(spec(all)))).isEmpty();
+        assertThat(durability(one)).isEqualTo(DEFAULT);
+        assertThat(outcome(ofAnEarlierRelease(one), one))
+                .isInstanceOfSatisfying(
+                        ApplyPlan.Outcome.Contradicted.class,
+                        refused -> assertThat(refused.errors())
+                                .singleElement()
+                                .asString()
+                                .contains("synchronous_commit is raised from off", "declare pg_rpo"));
         assertThat(durability(text("", REPLICA, "pg_role: offline" + lowered))).isEqualTo(DEFAULT);
     }
 

@@ -69,17 +69,18 @@ final class DefaultDurability implements ChangedDefault {
                         .filter(tuning -> tuning.kind() == TuningSpec.Kind.CRIT)
                         .isPresent()
                 || settings.declared(NamedSetting.DEFAULTS).equals(Optional.of("pigsty"))
-                || synchronousCommits(settings, members).anyMatch(WITHOUT_STANDBY::contains);
+                || synchronousCommits(settings, members).allMatch(WITHOUT_STANDBY::contains);
     }
 
-    /** The values that are declared for the cluster, and for each member that can become its primary. */
+    /** The value of each member that can become the primary. */
     private static Stream<String> synchronousCommits(ClusterSettings settings, List<InstanceSpec> members) {
-        return Stream.concat(
-                        Stream.of(settings),
-                        members.stream().filter(InstanceSpec::mayLead).map(member -> member.settingsIn(settings)))
-                .flatMap(declared -> declared.parameters().entrySet().stream())
-                .filter(parameter -> parameter.getKey().equalsIgnoreCase("synchronous_commit"))
-                .map(parameter -> parameter.getValue().toLowerCase(Locale.ROOT));
+        return members.stream()
+                .filter(InstanceSpec::mayLead)
+                .map(member -> member.settingsIn(settings).parameters().entrySet().stream()
+                        .filter(parameter -> parameter.getKey().equalsIgnoreCase("synchronous_commit"))
+                        .map(parameter -> parameter.getValue().toLowerCase(Locale.ROOT))
+                        .findFirst()
+                        .orElse("on"));
     }
 
     @Override
@@ -95,6 +96,11 @@ final class DefaultDurability implements ChangedDefault {
 
     @Override
     public Optional<String> harm(ClusterSettings settings, List<InstanceSpec> members) {
-        return AsyncServices.withoutTarget(settings, members).stream().findFirst();
+        return AsyncServices.withoutTarget(settings, members).stream()
+                .findFirst()
+                .or(() -> synchronousCommits(settings, members)
+                        .filter(WITHOUT_STANDBY::contains)
+                        .findFirst()
+                        .map("a member's own synchronous_commit is raised from %s to on"::formatted));
     }
 }
