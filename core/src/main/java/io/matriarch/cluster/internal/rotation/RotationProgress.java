@@ -113,9 +113,10 @@ public final class RotationProgress {
                         .next(leader.instance(), rotation.isDue(now), now));
     }
 
-    /** Aborts a rotation that {@link #event} has not ended by its deadline, because the primary is unhealthy or has not confirmed. */
+    /** Aborts a rotation that {@link #event} has not ended by its deadline, because the primary is unhealthy or has not confirmed. A change of primary has its own deadline, and restarts this one. */
     public static Optional<ClusterEvent> expired(ClusterState state, Observations seen, Instant now) {
         return state.rotation().flatMap(PasswordRotation::running).isEmpty()
+                        || state.change().isPresent()
                 ? Optional.empty()
                 : RotationOperation.in(DecisionContext.preview(state, seen, now))
                         .filter(rotation -> rotation.isDue(now))

@@ -98,6 +98,19 @@ class RotationProgressTest {
     }
 
     @Test
+    void itDoesNotExpireDuringASwitchover() {
+        var scene = aCluster().commanded(ROTATE);
+        var deadline = scene.now().plus(RotationProgress.TIMEOUT);
+        assertThat(RotationProgress.expired(scene.state(), scene.seen(), deadline))
+                .isPresent();
+
+        scene.commanded(new ClusterCommand.Switchover(Optional.empty()));
+
+        assertThat(RotationProgress.expired(scene.state(), scene.seen(), deadline))
+                .isEmpty();
+    }
+
+    @Test
     void theNewPasswordsStayIfThePrimaryNeverConfirmsThem() {
         var scene = confirm(aCluster().commanded(ROTATE), 1, 2, 3);
 
