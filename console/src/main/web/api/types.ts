@@ -1040,6 +1040,7 @@ export interface ReplayedInstanceTask {
   kind: ReplayedTaskKind;
   startedAt: string;
   restoration?: ReplayedRestoration;
+  afterCrash?: boolean;
 }
 
 export interface ReplayedIntegrityState {
