@@ -36,6 +36,9 @@ final class LostHostRule implements History.Listener {
     private boolean hasRestored;
     private boolean hasAbortedAnAdoption;
     private boolean isSetChanging;
+    /** Whether a fault began in a pause, in which no agent starts the upgraded standbys. */
+    private boolean wasHandsOff;
+
     private boolean lostNeededStandbyInRelease;
     private long releaseEndedNanos = Long.MAX_VALUE;
     private long helpedNanos = Long.MAX_VALUE;
@@ -57,6 +60,7 @@ final class LostHostRule implements History.Listener {
                 && !(planned.fault() instanceof Fault.Command || planned.fault() instanceof Fault.OrchestratorsBack)) {
             hits.add(new Hit(atNanos, planned.fault(), Exits.phase(world)));
             var state = world.state();
+            wasHandsOff |= state.handsOff().isPresent();
             lostNeededStandbyInRelease |= state.handover()
                             .filter(handover -> !handover.kind().adopts())
                             .isPresent()
@@ -174,7 +178,7 @@ final class LostHostRule implements History.Listener {
                 && isSetChanging
                 && (hasAbortedAnAdoption
                         || state.majorUpgrade()
-                                .filter(upgrade -> upgrade.phase() == UpgradePhase.ANALYZING)
+                                .filter(upgrade -> upgrade.phase() == UpgradePhase.ANALYZING || wasHandsOff)
                                 .isPresent())) {
             return Optional.of(Exemption.NO_SYNCHRONOUS_SET);
         }

@@ -264,6 +264,8 @@ public final class EventsSayWhatIsSo implements Checker {
                 .filter(gone -> (reason.equals(gone.id() + " ranks below the others")
                                 && (!Declared.toLead(gone.spec()) || Declared.isOutranked(state, gone.id(), chosen)))
                         || (reason.equals(gone.id() + " does not keep up") && Declared.toGoOnAlone(state.settings()))
+                        || (reason.equals(gone.id() + " is being drained")
+                                && gone.hostOrNone().phase().isOutOfService())
                         || (reason.equals(gone.id() + " may no longer be synchronous")
                                 && !Declared.toAcknowledge(gone.spec())))
                 .findFirst()

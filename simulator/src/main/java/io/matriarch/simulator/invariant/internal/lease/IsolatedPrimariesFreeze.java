@@ -148,7 +148,8 @@ public final class IsolatedPrimariesFreeze implements Checker {
     }
 
     private Optional<String> objection(long atNanos, InstanceId instance) {
-        if (delayNanos() < 2 * SECOND) {
+        // An isolated primary does not hear of a change to async mode.
+        if (declaredDelayNanos() < 2 * SECOND) {
             return Optional.of("pg_failover_delay is less than 2 s");
         }
         if (isPausedSinceBeforeTheFaults(atNanos)) {
@@ -272,8 +273,11 @@ public final class IsolatedPrimariesFreeze implements Checker {
     }
 
     private long delayNanos() {
+        return scene.journal().filter(ClusterState::isQuorum).isPresent() ? declaredDelayNanos() : 0;
+    }
+
+    private long declaredDelayNanos() {
         return scene.journal()
-                .filter(ClusterState::isQuorum)
                 .flatMap(state -> state.settings().declared(NamedSetting.FAILOVER_DELAY))
                 .flatMap(NamedSetting.FAILOVER_DELAY.parser())
                 .orElse(Duration.ZERO)
