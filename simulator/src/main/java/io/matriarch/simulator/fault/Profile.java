@@ -203,10 +203,13 @@ public record Profile(
         return Objects.requireNonNull(profile);
     }
 
-    /** This profile where the settings declare no {@code pg_rpo}. */
+    /** This profile where the settings declare no {@code pg_rpo}. No operator declares async mode then, unless that is its only fault. */
     public Profile withoutRpo() {
+        var others = kinds.stream()
+                .filter(kind -> kind != FaultKind.DURABILITY_CHANGED || kinds.size() == 1)
+                .toList();
         return durability == Durability.AS_SET
-                ? new Profile(name, sentence, style, kinds, Durability.DEFAULT, standbyClusters)
+                ? new Profile(name, sentence, style, others, Durability.DEFAULT, standbyClusters)
                 : this;
     }
 
