@@ -47,7 +47,7 @@ final class Counting {
         try {
             waited = !installation.waitsFor().equals(Configuration.NOBODY);
             if (handsOff) {
-                installation.waitForInPause(waitsFor);
+                installation.waitForInPause(waitsFor, waiting);
             } else {
                 installation.waitFor(waitsFor, settings);
             }

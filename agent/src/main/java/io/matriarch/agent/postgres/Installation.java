@@ -1,4 +1,5 @@
 package io.matriarch.agent.postgres;
+import java.time.Duration;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
@@ -49,6 +50,8 @@ final class Installation {
      */
     record Role(ServerRole role, Optional<Timeline> timeline) {}
 
+    private static final Duration EDITOR_WRITES = Duration.ofMillis(30);
+
     private final Home home;
     private final OsAccount account;
     private final ServerFiles files;
@@ -59,7 +62,6 @@ final class Installation {
     private final ReplicationLogin login;
     private final CheckpointerProof checkpointer = new CheckpointerProof();
     private volatile Optional<String> setInPause = Optional.empty();
-    private String lastRead = "";
     private volatile Optional<PoolerVersion> pooler = Optional.empty();
 
     Installation(
@@ -187,30 +189,33 @@ final class Installation {
         configure(settings.get(), configuredRole(), waitsFor);
     }
 
-    /** Changes synchronous_standby_names and keeps what an operator has edited. */
-    synchronized void waitForInPause(String waitsFor) throws IOException {
+    /** Changes synchronous_standby_names and keeps what an operator has edited. Fails while an editor is writing the file. */
+    synchronized void waitForInPause(String waitsFor, Waiting waiting) throws IOException {
         var file = home.data().resolve("postgresql.conf");
+        var text = readSettled(file, waiting);
         checkpointer.configured(waitsFor);
         setInPause = Optional.of(waitsFor);
-        files.update(file, Configuration.withWaitsFor(Files.readString(file), waitsFor));
+        files.update(file, Configuration.withWaitsFor(text, waitsFor));
     }
 
-    /**
-     * An editor may save a copy from before {@link #waitForInPause}. It may also be in the middle of writing, so the file has to be the same
-     * at two calls. Returns whether the server has to read its configuration.
-     */
-    synchronized boolean restoreWaitsFor() throws IOException {
+    /** An editor may save a copy from before {@link #waitForInPause}. Returns whether the server has to read its configuration. */
+    synchronized boolean restoreWaitsFor(Waiting waiting) throws IOException {
         var wanted = setInPause;
-        if (wanted.isEmpty()) {
+        if (wanted.isEmpty() || wanted.get().equals(waitsFor())) {
             return false;
         }
-        var before = lastRead;
-        lastRead = Files.readString(home.data().resolve("postgresql.conf"));
-        if (lastRead.isEmpty() || !lastRead.equals(before) || wanted.get().equals(Configuration.waitsForIn(lastRead))) {
-            return false;
-        }
-        waitForInPause(wanted.get());
+        waitForInPause(wanted.get(), waiting);
         return true;
+    }
+
+    /** An editor truncates the file before it writes, so the text has to be the same at two readings. */
+    static String readSettled(Path file, Waiting waiting) throws IOException {
+        var text = Files.readString(file);
+        waiting.until(waiting.deadline(EDITOR_WRITES), EDITOR_WRITES, () -> false);
+        if (text.isEmpty() || !text.equals(Files.readString(file))) {
+            throw new IOException(file + " is being written");
+        }
+        return text;
     }
 
     /** A pause has begun or ended. */

@@ -144,7 +144,7 @@ final class ServerObserver implements AutoCloseable {
 
     private void restoreSynchronousStandbys() {
         try {
-            if (server.installation.restoreWaitsFor()) {
+            if (server.installation.restoreWaitsFor(server.waiting)) {
                 server.postmaster.signal(Signal.HUP);
             }
         } catch (IOException e) {

@@ -178,7 +178,8 @@ final class LostHostRule implements History.Listener {
                 && isSetChanging
                 && (hasAbortedAnAdoption
                         || state.majorUpgrade()
-                                .filter(upgrade -> upgrade.phase() == UpgradePhase.ANALYZING || wasHandsOff)
+                                .filter(upgrade -> upgrade.phase() == UpgradePhase.ANALYZING
+                                        || (wasHandsOff && upgrade.phase().mayRollBack()))
                                 .isPresent())) {
             return Optional.of(Exemption.NO_SYNCHRONOUS_SET);
         }

@@ -113,7 +113,7 @@ public final class RotationProgress {
                         .next(leader.instance(), rotation.isDue(now), now));
     }
 
-    /** Aborts a rotation that {@link #event} has not ended by its deadline, because the primary is unhealthy or has not confirmed. A change of primary has its own deadline, and restarts this one. */
+    /** Aborts a rotation that {@link #event} has not ended by its deadline, because the primary is unhealthy or has not confirmed. A change of primary has its own deadline, and restarts this one when it completes. */
     public static Optional<ClusterEvent> expired(ClusterState state, Observations seen, Instant now) {
         return state.rotation().flatMap(PasswordRotation::running).isEmpty()
                         || state.change().isPresent()

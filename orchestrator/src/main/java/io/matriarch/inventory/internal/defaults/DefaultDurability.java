@@ -101,6 +101,9 @@ final class DefaultDurability implements ChangedDefault {
                 .or(() -> synchronousCommits(settings, members)
                         .filter(WITHOUT_STANDBY::contains)
                         .findFirst()
-                        .map("a member's own synchronous_commit is raised from %s to on"::formatted));
+                        .map(value ->
+                                ("synchronous_commit is raised from %s to on where only some members have that value (a host's pg_parameters"
+                                                + " replace the cluster's); the default is pg_rpo: 0 with pg_sync_strict: false")
+                                        .formatted(value)));
     }
 }

@@ -45,6 +45,7 @@ public final class IsolatedPrimariesFreeze implements Checker {
     private final Duration rto;
     private final Map<InstanceId, Long> frozenEarly = new TreeMap<>();
     private long aloneSince = Scene.NEVER;
+    private long lastInQuorumNanos = Long.MIN_VALUE;
 
     public IsolatedPrimariesFreeze(Scene scene, Waivers waivers, Verdicts verdicts, Duration rto) {
         this.scene = scene;
@@ -55,6 +56,9 @@ public final class IsolatedPrimariesFreeze implements Checker {
 
     @Override
     public void on(long atNanos, Happening happening) {
+        if (scene.journal().filter(ClusterState::isQuorum).isPresent()) {
+            lastInQuorumNanos = atNanos;
+        }
         switch (happening) {
             case Happening.BecameWritable became -> {
                 if (frozenEarly.containsKey(became.instance()) && isKnownToBeReplaced(became.instance())) {
@@ -148,8 +152,7 @@ public final class IsolatedPrimariesFreeze implements Checker {
     }
 
     private Optional<String> objection(long atNanos, InstanceId instance) {
-        // An isolated primary does not hear of a change to async mode.
-        if (declaredDelayNanos() < 2 * SECOND) {
+        if ((mayHaveMissedAsyncMode(atNanos) ? declaredDelayNanos() : delayNanos()) < 2 * SECOND) {
             return Optional.of("pg_failover_delay is less than 2 s");
         }
         if (isPausedSinceBeforeTheFaults(atNanos)) {
@@ -163,6 +166,12 @@ public final class IsolatedPrimariesFreeze implements Checker {
         }
         return Optional.of("it reaches an orchestrator")
                 .filter(_ -> hasNone(atNanos, AFTERMATH, trouble -> mayHideOrchestrators(trouble, instance)));
+    }
+
+    /** An isolated primary does not hear that quorum mode has ended. */
+    private boolean mayHaveMissedAsyncMode(long atNanos) {
+        return scene.troubles().felt(atNanos, AFTERMATH).stream()
+                .anyMatch(trouble -> trouble.beganNanos() - PAUSE_KNOWN < lastInQuorumNanos);
     }
 
     private boolean isPausedSinceBeforeTheFaults(long atNanos) {
