@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class InstallationTest {
     @TempDir
-    Path directory;
+    private Path directory = Path.of("");
 
     @Test
     void readsAConfigurationThatNobodyWrites() throws IOException {
