@@ -60,7 +60,7 @@ keys() {
 }
 configuration() {
     cat <<C
-matriarch.http.listen = "127.0.0.1:7400"
+matriarch.http { listen = "127.0.0.1:7400", require-token = false }
 matriarch.data-directory = "$D/server"
 matriarch.journal.url = "jdbc:h2:file:$D/server/journal"
 matriarch.etcd.endpoints = ["http://$(address etcd):2379"]
@@ -87,6 +87,7 @@ C
     cat <<C
         pg_rto: $2
         pg_tls: $3
+        pgbouncer_poolmode: $LAB_POOL_MODE
         pg_users: [{ name: test, password: test, superuser: $LAB_SUPERUSER }]
         pg_databases: [{ name: test, owner: test }]
         pg_parameters: $(parameters shared_buffers=64MB) # as with Patroni: by itself each takes a quarter of a machine that it shares here

@@ -33,6 +33,7 @@ all:
       vars:
         pg_cluster: pg-test
         pg_rpo: 0
+        pgbouncer_poolmode: transaction
         pgbackrest_enabled: false
         pg_parameters: {{ shared_buffers: 32MB }}
         pg_users: [{{ name: app, password: app-secret, pgbouncer: true }}]
@@ -96,6 +97,7 @@ def measure_reboots(product: Path, runs: int) -> None:
         inventory.write_text(INVENTORY)
         config.write_text(
             f'matriarch {{ http.listen = "{API}", cluster.listen = "127.0.0.1:25573", data-directory = "{directory}"\n'
+            "http.require-token = false\n"
             f'ssh {{ identity-file = "{keys}/admin_key", known-hosts = "{keys}/known_hosts" }} }}'
         )
         login = ["--ssh-user=admin", f"--ssh-key={keys}/admin_key"]

@@ -131,6 +131,7 @@ matriarch.node.base-directory = "{here}/nodes"
 matriarch.data-directory = "{here}/server-{number}"
 matriarch.journal {{ url = "jdbc:postgresql://127.0.0.1:{JOURNAL_PORT}/postgres", user = postgres }}
 matriarch.http.listen = "127.0.0.1:{API_PORT + number}"
+matriarch.http.require-token = false
 matriarch.cluster.listen = "127.0.0.1:{CLUSTER_PORT + number}"
 matriarch.cluster.seeds = ["127.0.0.1:{CLUSTER_PORT}", "127.0.0.1:{CLUSTER_PORT + 1}"]
 """)

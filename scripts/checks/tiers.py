@@ -26,6 +26,7 @@ FIRST_TIER_TESTS = {
     "DriversSystemIT": "sidecar service switchover drain services.md",
     "HostMaintenanceSystemIT": "host",
     "MajorUpgradeSystemIT": "upgrade",
+    "SessionPoolingSystemIT": "sidecar service drain",
     "SeveralOrchestratorsSystemIT": "sharding journal actor",
     "SiteSwitchSystemIT": "site",
     "TlsSystemIT": "tls secret pem",

@@ -20,7 +20,7 @@ let first: string;
 /** Uncaught exceptions, violations of the Content-Security-Policy, and requests that must not be made. */
 const problems: string[] = [];
 
-async function open(fragment: string): Promise<Page> {
+async function open(fragment: string, signedIn = true): Promise<Page> {
   const opened = await browser.newPage({ viewport: { width: 1360, height: 900 }, reducedMotion: "reduce" });
   opened.setDefaultTimeout(TIMEOUT_MS);
   opened.on("pageerror", (error) => problems.push(error.message));
@@ -30,6 +30,7 @@ async function open(fragment: string): Promise<Page> {
     if (new URL(url).origin !== new URL(demo.url).origin || url.includes("mtr_")) problems.push(`requested ${url}`);
   });
   await opened.goto(`${demo.url}#/${fragment}`);
+  if (signedIn) await signIn(opened, demo.token);
   return opened;
 }
 
@@ -275,8 +276,7 @@ const steps: Record<string, () => Promise<void>> = {
 
   async "a viewer cannot act, and is asked for a token once its own is revoked"() {
     const { token } = await demo.api<Required<Token>>("tokens", { name: "vera", role: "viewer" });
-    const viewer = await open(CLUSTER);
-    await button("Sign in", viewer).click();
+    const viewer = await open(CLUSTER, false);
     await signIn(viewer, `mtr_${MARKUP}`);
     await viewer.getByText("Access denied").waitFor();
     await inspect("sign-in", viewer);

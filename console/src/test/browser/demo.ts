@@ -28,9 +28,10 @@ export async function startDemo() {
   });
   const printed = (pattern: RegExp) => pattern.exec(output)?.[1] ?? "";
   const url = printed(/Web console: (\S+)/);
+  const token = printed(/API token: (\S+)/);
 
   async function api<T>(path: string, body?: object, method = body ? "POST" : "GET"): Promise<T> {
-    const headers = { "Content-Type": "application/json" };
+    const headers = { "Content-Type": "application/json", Authorization: `Bearer ${token}` };
     const response = await fetch(new URL(`../v1/${path}`, url), { method, headers, body: JSON.stringify(body) });
     if (!response.ok) throw new Error(`${method} ${path}: ${await response.text()}`);
     return (response.status === 204 ? undefined : response.json()) as Promise<T>;
@@ -38,6 +39,7 @@ export async function startDemo() {
 
   return {
     url,
+    token,
     api,
     /**
      * Kills the postmaster of the instance that was the primary when the demo became ready. The client's backend is stopped first, because a

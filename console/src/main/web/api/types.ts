@@ -683,6 +683,16 @@ export interface QuarantinedWal {
   command?: string;
 }
 
+/** What one member's poolers have done. */
+export interface Reconnection {
+  /** The member. */
+  instance: InstanceId;
+  /** Whether both have confirmed that they renew their server connections. */
+  renewed: boolean;
+  /** Why not. */
+  problem?: string;
+}
+
 /** What can be restored, by the repositories as they are now. */
 export interface Recovery {
   ranges: RestorableRange[];

@@ -27,6 +27,7 @@ import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.internal.condition.Condition;
+import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
@@ -157,6 +158,15 @@ final class AgentProcess {
                         upgrades.receive(message);
                     } else if (input instanceof Input.Received(var _, ToAgent.Drain(var order))) {
                         drains.receive(order);
+                    } else if (input instanceof Input.Received(var channel, ToAgent.Reconnect(var question))) {
+                        Thread.startVirtualThread(() -> orchestrators
+                                .join()
+                                .send(
+                                        channel,
+                                        new FromAgent.Reconnected(
+                                                question,
+                                                new Reconnection(
+                                                        around.sidecars().reconnect()))));
                     } else {
                         inputs.order(input);
                     }
@@ -176,7 +186,8 @@ final class AgentProcess {
                     control,
                     timeout -> settle(sidecars, timeout),
                     () -> drains.report(server.longTransactions())
-                            .routedTo(around.sidecars().serviceTargets()),
+                            .routedTo(around.sidecars().serviceTargets())
+                            .with(around.sidecars().connected()),
                     state -> {
                         led = state.lastLed(led, ticker.nanos());
                         server.handsOff(state.config().keepsHandsOff());

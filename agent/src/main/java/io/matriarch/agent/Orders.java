@@ -52,7 +52,7 @@ final class Orders {
             // The shell hands it to the UpgradeWorker.
             case ToAgent.Upgrade _ -> {}
             // The shell hands them to the IntegrityLink.
-            case ToAgent.Jobs _, ToAgent.ReadCatalog _ -> {}
+            case ToAgent.Jobs _, ToAgent.ReadCatalog _, ToAgent.Reconnect _ -> {}
             // The shell hands it to the DrainWorker.
             case ToAgent.Drain _ -> {}
             case ToAgent.RequestReport() -> Reporting.requested(turn);

@@ -28,6 +28,7 @@ import io.matriarch.cli.internal.journal.JournalCommand;
 import io.matriarch.cli.internal.operation.AbortCommand;
 import io.matriarch.cli.internal.operation.OperationsCommand;
 import io.matriarch.cli.internal.operation.ScheduleCommand;
+import io.matriarch.cli.internal.pooler.ReconnectCommand;
 import io.matriarch.cli.internal.rollout.RestartCommand;
 import io.matriarch.cli.internal.rotation.RotateCommand;
 import io.matriarch.cli.internal.shell.CliFailure;
@@ -160,6 +161,7 @@ public final class Main implements Runnable {
             new ReleaseCommand(shell),
             new ListCommand(shell),
             new ServicesCommand(shell),
+            new ReconnectCommand(shell),
             new SwitchoverCommand(shell),
             new FailoverCommand(shell),
             SiteCommand.withSubcommands(shell),

@@ -1,5 +1,7 @@
 package io.matriarch.demo;
 
+import io.matriarch.access.AccountToken;
+import io.matriarch.access.TokenFile;
 import io.matriarch.cli.InstanceTable;
 import io.matriarch.installation.Account;
 import io.matriarch.installation.Api;
@@ -13,11 +15,14 @@ import io.matriarch.installation.Sshd;
 import io.matriarch.installation.Teardown;
 import io.matriarch.installation.Time;
 import io.matriarch.installation.Workplace;
+import io.matriarch.runtime.SecureChance;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The demo from its first process to its last act. */
@@ -40,6 +45,7 @@ final class Demo {
     private final Narrator narrator;
     private final Time time;
     private final Ports ports;
+    private String token = "";
 
     Demo(
             List<Host> nodes,
@@ -129,10 +135,33 @@ final class Demo {
     private Api startOrchestrator() throws InterruptedException {
         narrator.step("matriarch server --config %s: the orchestrator journals each decision before acting on it"
                 .formatted(workplace.configuration()));
-        workplace.write(workplace.configuration(), DemoFiles.configuration(workplace, account, ports, javaForAgents()));
-        var api = teardown.closing(new Api(URI.create("http://127.0.0.1:" + ports.http()), DemoHosts.CLUSTER));
+        token = token();
+        workplace.write(
+                workplace.configuration(),
+                DemoFiles.configuration(workplace, account, ports, tokenFile(), javaForAgents()));
+        var api = teardown.closing(new Api(URI.create("http://127.0.0.1:" + ports.http()), DemoHosts.CLUSTER, token));
         OrchestratorProcess.start(children, workplace, List.of(), api, time);
         return api;
+    }
+
+    /** Where this account's command line looks for it. */
+    private Path tokenFile() {
+        return AccountToken.file(
+                        name -> Optional.ofNullable(System.getenv(name)).filter(text -> !text.isEmpty()), ports.http())
+                .orElse(workplace.orchestrator().resolve("admin.token"));
+    }
+
+    /** A token that the demo has created ends with it, because it is printed. */
+    private String token() {
+        var file = tokenFile();
+        try {
+            if (Files.notExists(file)) {
+                teardown.closing(() -> Files.deleteIfExists(file));
+            }
+            return new TokenFile(file).readOrCreate(SecureChance.system()).value();
+        } catch (IOException unusable) {
+            throw new InstallationFailure(String.valueOf(unusable.getMessage()));
+        }
     }
 
     /** Empty for the shipped runtime. A build without one uses this JVM's home, if the hosts' user can run it and node.java-home accepts its path. */
@@ -211,6 +240,7 @@ final class Demo {
                 : "MATRIARCH_URL=http://127.0.0.1:%d %s".formatted(ports.http(), launcher);
         narrator.say("");
         narrator.say("Web console: http://127.0.0.1:%d/ui/".formatted(ports.http()));
+        narrator.say("API token: " + token);
         narrator.say("");
         narrator.say("The cluster and the client run until Ctrl-C. Try these in another terminal:");
         narrator.say("");

@@ -1,9 +1,11 @@
 package io.matriarch.demo;
 
+import com.typesafe.config.ConfigUtil;
 import io.matriarch.installation.Account;
 import io.matriarch.installation.Etcd;
 import io.matriarch.installation.Host;
 import io.matriarch.installation.Workplace;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -48,10 +50,11 @@ final class DemoFiles {
      *
      * @param javaHome a Java that the agents can run, or nothing: then they look for one
      */
-    static String configuration(Workplace workplace, Account account, Ports ports, String javaHome) {
+    static String configuration(Workplace workplace, Account account, Ports ports, Path tokenFile, String javaHome) {
         return """
                 matriarch {
                   http.listen = "127.0.0.1:%d"
+                  http.token-file = %s
                   cluster.listen = "127.0.0.1:%d"
                   data-directory = "%s"
                   dns.hosts-directory = "%s"
@@ -68,6 +71,7 @@ final class DemoFiles {
                 }
                 """.formatted(
                         ports.http(),
+                        ConfigUtil.quoteString(tokenFile.toString()),
                         ports.akka(),
                         workplace.orchestrator(),
                         workplace.hosts(),

@@ -75,6 +75,7 @@ final class SystemdSystemIT {
         Files.writeString(directory.resolve("matriarch.conf"), """
                 matriarch {
                   http.listen = "127.0.0.1:%d"
+                  http.require-token = false
                   cluster.listen = "127.0.0.1:%d"
                   etcd.endpoints = ["%s"]
                   ssh { identity-file = "%s", known-hosts = "%s" }

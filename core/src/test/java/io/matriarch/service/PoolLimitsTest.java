@@ -38,6 +38,31 @@ class PoolLimitsTest {
     }
 
     @Test
+    void onlyTransactionPoolsAreCapped() {
+        var shared = new PooledDatabase(
+                new DatabaseName("shared"),
+                Optional.of(PoolMode.TRANSACTION),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+        var users = List.of(
+                new PooledUser(new RoleName("app"), Optional.empty(), Optional.empty()),
+                new PooledUser(new RoleName("web"), Optional.of(PoolMode.TRANSACTION), Optional.empty()));
+        var settings = ClusterSettings.defaults()
+                .withNamed(new TreeMap<>(Map.of("pgbouncer_limit_pools", "true", "pgbouncer_queue_sessions", "false")));
+
+        var limits = new PoolLimits(settings, new PoolerSpec(6432, PoolMode.SESSION, List.of(shared), users));
+
+        assertThat(limits.databases()).map(PooledDatabase::most).containsExactly(Optional.of(20), Optional.empty());
+        assertThat(limits.databases().getLast().size()).contains(PoolLimits.SESSION_POOL_SIZE);
+        assertThat(limits.users()).map(PooledUser::most).containsExactly(Optional.empty(), Optional.of(20));
+        assertThat(limits.perRole()).isZero();
+        assertThat(limits.excess()).isEmpty();
+    }
+
+    @Test
     void oneRoleWithManyDatabasesKeepsLargePools() {
         var limits = limits("true", databases(20), 1);
 

@@ -49,6 +49,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.clock.RecordedTimes;
+import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.spec.ClusterSpec;
 import java.time.Duration;
@@ -107,6 +108,9 @@ public final class ClusterActor
             this(List.of(), replyTo);
         }
     }
+
+    /** Have the poolers of one member renew their server connections. */
+    public record Reconnect(InstanceId instance, ActorRef<Reconnection> replyTo) implements Message {}
 
     /** Say what the backup repositories of one host hold. */
     public record ReadCatalog(
@@ -266,6 +270,10 @@ public final class ClusterActor
             case GetView ask ->
                 Effect().reply(ask.replyTo(), idle.<ClusterView>read(seen, latest -> view(state, latest)));
             case FindDrift find -> onFindDrift(state, find);
+            case Reconnect order -> {
+                crew.reconnect(order);
+                yield Effect().noReply();
+            }
             case ReadCatalog read -> {
                 crew.readCatalog(read);
                 yield Effect().noReply();

@@ -7,6 +7,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +57,11 @@ public interface ClusterGateway {
     /** The same for one restore. */
     default CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
         return catalog(instance, archivesFirst);
+    }
+
+    /** Has the poolers of one member renew their server connections; says so when it does not confirm that in time. */
+    default CompletionStage<Reconnection> reconnect(InstanceId instance) {
+        return CompletableFuture.completedStage(Reconnection.unknown("this gateway reaches no agent"));
     }
 
     /** All managed clusters, by name; fails when one does not answer. */

@@ -28,6 +28,7 @@ import io.matriarch.protocol.cluster.PasswordRotation;
 import io.matriarch.protocol.cluster.Rollout;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.time.Duration;
@@ -340,6 +341,14 @@ final class Crew {
     /** Asks what of the inside of a leader somebody has changed by hand. */
     void findDrift(InstanceId leader, ClusterActor.FindDrift find) {
         tell(leader, new NodeSupervisor.FindDrift(find.drops(), find.replyTo()));
+    }
+
+    void reconnect(ClusterActor.Reconnect order) {
+        if (supervises(order.instance())) {
+            tell(order.instance(), new NodeSupervisor.Reconnect(order.replyTo()));
+        } else {
+            order.replyTo().tell(Reconnection.unknown("it has no agent"));
+        }
     }
 
     void readCatalog(ClusterActor.ReadCatalog read) {

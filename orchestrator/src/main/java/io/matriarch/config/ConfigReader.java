@@ -1,6 +1,7 @@
 package io.matriarch.config;
 
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.access.AccountToken;
 import io.matriarch.access.TokenFile;
 import io.matriarch.config.MatriarchConfig.Cluster;
 import io.matriarch.config.MatriarchConfig.Dns;
@@ -52,7 +53,7 @@ final class ConfigReader {
         var data = settings.required("data-directory", "a path", this::path);
         var config = new MatriarchConfig(
                 data,
-                http(),
+                http(data),
                 journal(),
                 etcd(),
                 ssh(),
@@ -79,19 +80,17 @@ final class ConfigReader {
         return config;
     }
 
-    private Http http() {
-        var tokenFile = settings.optional("http.token-file", "a path", this::path);
+    private Http http(Path data) {
+        var listen = settings.required("http.listen", Listen.RULE, Listen::parse);
+        var token = settings.secret("http.token", TOKEN_RULE, TOKEN_SHAPE).or(this::tokenOfEnvironment);
+        var needsOwn = flag("http.require-token") && token.isEmpty() && listen.isLoopback();
+        var tokenFile = settings.optional("http.token-file", "a path", this::path)
+                .or(() -> needsOwn ? Optional.of(ownTokenFile(listen, data)) : Optional.empty());
         return new Http(
-                settings.required("http.listen", Listen.RULE, Listen::parse),
-                settings.secret("http.token", TOKEN_RULE, TOKEN_SHAPE)
-                        .or(this::tokenOfEnvironment)
-                        .or(() -> tokenFile.flatMap(ConfigReader::tokenIn)),
+                listen,
+                token.or(() -> tokenFile.flatMap(ConfigReader::tokenIn)),
                 tokenFile,
-                settings.required(
-                        "http.tls",
-                        "true or false",
-                        text -> SettingReader.matching(text, "true|on|yes|false|off|no")
-                                .matches("true|on|yes")),
+                flag("http.tls"),
                 settings.list(
                         "http.names",
                         "a list of DNS names or IP addresses",
@@ -99,6 +98,20 @@ final class ConfigReader {
     }
 
     /** Only the server has to have it, and says why it cannot. */
+    private boolean flag(String key) {
+        return settings.required(
+                key,
+                "true or false",
+                text -> SettingReader.matching(text, "true|on|yes|false|off|no").matches("true|on|yes"));
+    }
+
+    private Path ownTokenFile(Listen listen, Path data) {
+        return AccountToken.file(
+                        name -> Optional.ofNullable(environment.get(name)).filter(text -> !text.isEmpty()),
+                        listen.port())
+                .orElse(data.resolve("admin.token"));
+    }
+
     private static Optional<Secret> tokenIn(Path file) {
         try {
             return Optional.of(new TokenFile(file).read());

@@ -38,7 +38,7 @@ public record Listen(String host, int port) {
     }
 
     /** @param host an IPv6 literal may have brackets */
-    static boolean isLoopback(String host) {
+    public static boolean isLoopback(String host) {
         if (host.equals("localhost")) {
             return true;
         }

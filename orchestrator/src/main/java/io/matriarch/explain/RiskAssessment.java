@@ -1,6 +1,7 @@
 package io.matriarch.explain;
 
 import io.matriarch.agent.internal.access.LostAccess;
+import io.matriarch.agent.internal.access.PublishedPasswords;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LiveInputs;
 import io.matriarch.explain.internal.SiteSummary;
@@ -106,6 +107,9 @@ public final class RiskAssessment {
                 .filter(PoolLimits::isInForce)
                 .flatMap(PoolLimits::excess)
                 .ifPresent(text -> findings.add(Risk.Finding.warning("pools-exceed-connections", text)));
+        live.conditionsOf(primary).stream()
+                .filter(condition -> condition.subject().equals(PublishedPasswords.SUBJECT))
+                .forEach(condition -> findings.add(Risk.Finding.warning("published-password", condition.message())));
         ChangedDefaults.waiting(state).forEach(text -> findings.add(Risk.Finding.warning("default-waiting", text)));
         live.site().flatMap(site -> SiteRisk.of(state.name(), site)).ifPresent(findings::add);
         findings.sort(Comparator.comparing(finding -> !finding.prevents()));

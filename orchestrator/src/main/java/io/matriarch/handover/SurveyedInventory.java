@@ -293,8 +293,8 @@ final class SurveyedInventory {
                 .filter(change -> !node.has(change.key()))
                 .forEach(change -> node.set(
                         change.key(),
-                        change.formerValue().equals("false")
-                                ? node.booleanNode(false)
+                        change.formerValue().matches("true|false")
+                                ? node.booleanNode(Boolean.parseBoolean(change.formerValue()))
                                 : node.textNode(change.formerValue())));
     }
 

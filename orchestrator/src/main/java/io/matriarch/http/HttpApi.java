@@ -27,6 +27,7 @@ import io.matriarch.http.internal.operation.ClusterResource;
 import io.matriarch.http.internal.operation.CommandResource;
 import io.matriarch.http.internal.operation.OperationResource;
 import io.matriarch.http.internal.operation.Placements;
+import io.matriarch.http.internal.pooler.ReconnectResource;
 import io.matriarch.http.internal.rollout.MaintenanceResource;
 import io.matriarch.http.internal.rotation.RotateResource;
 import io.matriarch.http.internal.route.Journal;
@@ -102,6 +103,7 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new MaintenanceResource(ports.gateway(), ports.clock()).routes());
         routes.addAll(MajorUpgradeResource.routes(ports.gateway()));
         routes.addAll(new SiteResource(ports.gateway()).routes());
+        routes.addAll(new ReconnectResource(ports.gateway()).routes());
         routes.addAll(new RotateResource(ports.gateway(), ports.secrets(), journal).routes());
         routes.addAll(new EventResource(journal, new EventStream(ports.feed(), HEARTBEAT), ports.clock()).routes());
         routes.addAll(new AuditResource(ports.gateway(), journal).routes());

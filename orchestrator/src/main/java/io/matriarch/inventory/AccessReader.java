@@ -63,31 +63,41 @@ final class AccessReader {
         return read("pg_default_hba_rules", "pg_hba_rules", false);
     }
 
-    /** It knows groups of roles as little as some of the methods; such lines are left out, as it would do. */
+    /** A line that would not hold as it is written is an error. The socket is open only to the agent, so lines for it are left out. */
     AccessSpec ofPooler() {
         var all = read("pgb_default_hba_rules", "pgb_hba_rules", true);
+        all.rules().stream()
+                .flatMap(rule -> rule.lines().stream())
+                .filter(line -> line.address().isPresent() && !isForPooler(line))
+                .findFirst()
+                .ifPresent(line -> host.get("pgb_hba_rules")
+                        .or(() -> host.get("pgb_default_hba_rules"))
+                        .ifPresent(at -> reader.refuse(
+                                at,
+                                ("PgBouncer does not support `%s %s %s %s %s`; it needs an address or a network, the type host, hostssl or hostnossl,"
+                                                + " and one of the methods %s, without options")
+                                        .formatted(
+                                                line.type(),
+                                                line.databases(),
+                                                line.users(),
+                                                line.address().orElse(""),
+                                                line.method().split(" ", 2)[0],
+                                                String.join(", ", OF_POOLER)))));
         var understood = all.rules().stream()
                 .map(rule -> new AccessRule(
                         rule.title(),
                         rule.scope(),
                         rule.lines().stream().filter(AccessReader::isForPooler).toList()))
                 .toList();
-        if (!understood.equals(all.rules())) {
-            host.get("pgb_hba_rules")
-                    .or(() -> host.get("pgb_default_hba_rules"))
-                    .ifPresent(
-                            at -> reader.findings()
-                                    .adjusted(
-                                            at,
-                                            "PgBouncer does not support role groups or some authentication methods; such rules are skipped"));
-        }
         return new AccessSpec(understood, all.exhaustive());
     }
 
     private static boolean isForPooler(Line line) {
         return OF_POOLER.contains(line.method())
-                && !line.users().contains("+")
-                && !line.type().contains("gss");
+                && !line.type().contains("gss")
+                && line.address()
+                        .filter(address -> address.matches("samehost|samenet") || AccessLine.isHostName(address))
+                        .isEmpty();
     }
 
     private AccessSpec read(String common, String own, boolean ofPooler) {
@@ -199,7 +209,7 @@ final class AccessReader {
                     .adjusted(
                             at,
                             ofPooler
-                                    ? "PgBouncer ignores this line: "
+                                    ? "PgBouncer knows no host names, and "
                                             + reader.addresses().problem(name.get())
                                     : "PostgreSQL asks DNS at each login that reaches this line; a name in addr is resolved only by apply");
             return List.of(line);

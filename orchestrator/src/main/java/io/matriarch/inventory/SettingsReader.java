@@ -152,8 +152,11 @@ final class SettingsReader {
     }
 
     private Interior interior(HostVariables host, RoleReader.Roles roles, Databases databases) {
+        var usesGroups =
+                host.get(NamedSetting.DEFAULTS.key()).flatMap(Value::text).equals(Optional.of("pigsty"))
+                        || roles.roles().stream().anyMatch(PrivilegeReader::isInGroup);
         return new Interior(
-                        new PrivilegeReader(reader, roles.names()).read(host.get("pg_default_privileges")),
+                        new PrivilegeReader(reader, roles.names()).read(host.get("pg_default_privileges"), usesGroups),
                         Stream.concat(databases.dropped().stream(), roles.dropped().stream())
                                 .toList(),
                         Optional.of(new AccessReader(reader, infra, host).ofPostgres())

@@ -25,6 +25,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.text.Amounts;
@@ -108,6 +109,9 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         }
     }
 
+    /** Ask the agent to have PgBouncer renew its server connections. */
+    public record Reconnect(ActorRef<Reconnection> replyTo) implements Command {}
+
     /** Say this now and once; dropped while there is no link, unless it cancels a task. */
     public record Relay(ToAgent message) implements Command {}
 
@@ -189,6 +193,8 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     private final Questions<DriftReport> drifts =
             new Questions<>(DriftReport.unknown("the leader's agent is unreachable"));
+    private final Questions<Reconnection> reconnections =
+            new Questions<>(Reconnection.unknown("its agent is unreachable"));
     private final Questions<Catalog> catalogs = new Questions<>(Catalog.unknown("its agent is unreachable"));
 
     private NodeProfile profile;
@@ -287,6 +293,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             }
             case ReadCatalog(var archivesFirst, var replyTo, var query) ->
                 ask(catalogs, replyTo, number -> new ToAgent.ReadCatalog(number, archivesFirst, query));
+            case Reconnect(var replyTo) -> ask(reconnections, replyTo, ToAgent.Reconnect::new);
             case Relay(ToAgent.Cancel cancel) -> onCancel(cancel);
             case Relay(var message) -> sendWhenAttached(message);
             case Fence() -> onFence();
@@ -431,6 +438,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
                 assignment.map(ToAgent.Assign::new).ifPresent(this::sendWhenAttached);
             case FromAgent.Upgrade(var said) -> parent.accept(new NodeNews.Upgrade(instance(), said));
             case FromAgent.DriftFound(var question, var drift) -> drifts.answer(question, drift);
+            case FromAgent.Reconnected(var question, var answer) -> reconnections.answer(question, answer);
             case FromAgent.CatalogRead(var question, var catalog) -> catalogs.answer(question, catalog);
             case FromAgent.Rejected(var operation, var reason) -> {
                 LOG.warn("the agent of {} rejected a request: {}", instance(), reason);
@@ -546,6 +554,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         timers.cancel(SILENT);
         drifts.giveUp();
         catalogs.giveUp();
+        reconnections.giveUp();
         switch (state) {
             case State.Connecting connecting -> connecting.link().close();
             case State.Attached attached -> attached.link().close();

@@ -304,6 +304,7 @@ record Attachment(
                         Inbound.Said(FromAgent.Upgrade _),
                         Inbound.Said(FromAgent.AssignmentRequested _),
                         Inbound.Said(FromAgent.DriftFound _),
+                        Inbound.Said(FromAgent.Reconnected _),
                         Inbound.Said(FromAgent.CatalogRead _) -> {}
                 case Inbound.Ended(var why) -> {
                     channel.close();

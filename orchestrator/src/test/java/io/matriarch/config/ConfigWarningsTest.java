@@ -11,7 +11,8 @@ class ConfigWarningsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            data-directory = d                                                         | api-token
+            data-directory = d                                                         | ''
+            http.require-token = false                                                 | api-token
             http.token-file = not-there-yet                                            | ''
             http.token = short                                                         | api-token
             http.token = a-token-of-sixteen                                            | ''

@@ -40,7 +40,12 @@ class MatriarchConfigTest {
         assertThat(loaded(ConfigLoader.defaults(NO_ENVIRONMENT)))
                 .isEqualTo(new MatriarchConfig(
                         Path.of("./data"),
-                        new Http(new Listen("127.0.0.1", 7400), Optional.empty()),
+                        new Http(
+                                new Listen("127.0.0.1", 7400),
+                                Optional.empty(),
+                                Optional.of(Path.of("./data/admin.token")),
+                                false,
+                                List.of()),
                         new Journal("jdbc:h2:file:./data/journal", Optional.empty(), Optional.empty()),
                         new Etcd(List.of(), Optional.empty(), Optional.empty(), Optional.empty()),
                         new Ssh(
@@ -72,6 +77,7 @@ class MatriarchConfigTest {
                         "etcd.user",
                         "http.listen",
                         "http.names",
+                        "http.require-token",
                         "http.tls",
                         "http.token",
                         "http.token-file",
@@ -95,6 +101,21 @@ class MatriarchConfigTest {
                         "tls.trusted-file",
                         "tls.validity",
                         "webhooks");
+    }
+
+    @Test
+    void aServerWithoutATokenKeepsOneWhereItsAccountFindsIt() {
+        var home = Map.of("HOME", directory.toString());
+
+        assertThat(loaded(ConfigLoader.defaults(home)).http().tokenFile())
+                .contains(directory.resolve(".config/matriarch/server-7400.token"));
+        assertThat(loaded(ConfigLoader.parse("m.conf", "matriarch.http.require-token = false", home))
+                        .http()
+                        .requiresToken())
+                .isFalse();
+        assertThat(ConfigLoader.parse(
+                        "m.conf", "matriarch.http { require-token = false, listen = \"0.0.0.0:7400\" }", home))
+                .isInstanceOf(ConfigReading.Invalid.class);
     }
 
     @Test

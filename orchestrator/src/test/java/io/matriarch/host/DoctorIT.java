@@ -218,6 +218,7 @@ final class DoctorIT {
                 matriarch {
                   journal.url = "jdbc:h2:file:%s/data/journal"
                   http.listen = "127.0.0.1:%d"
+                  http.require-token = false
                   %s
                 }
                 """.formatted(directory, freePort(), settings));

@@ -116,7 +116,7 @@ public class ApplyPlanTest {
                 "pg_services: [{ name: standby, port: 5435 }]",
                 "pg_dns_target: none",
                 "loki_endpoint: http://10.1.0.9:3100",
-                "pgbouncer_poolmode: session",
+                "pgbouncer_poolmode: transaction",
                 "pg_exporter_enabled: false",
                 "pgbackrest_method: local",
                 "pg_crontab: ['0 1 * * * pg-backup']",

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.inventory.internal.HostLookup;
 import io.matriarch.inventory.internal.defaults.ChangedDefaults;
+import io.matriarch.inventory.internal.defaults.ConnectedClients;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -188,7 +189,8 @@ final class ChangedDefaultsTest {
         var waysBack = List.of(
                 "`pg_rpo: 1048576`",
                 "`pg_disk_full_read_only: false`",
-                "`pgbouncer_limit_pools: false`",
+                "`pgbouncer_poolmode: transaction`",
+                "`haproxy_follow_rules: false`",
                 "`pg_replica_max_lag: off`");
 
         assertThat(String.join("\n", ChangedDefaults.waiting(before))).contains(waysBack);
@@ -202,7 +204,8 @@ final class ChangedDefaultsTest {
     @Test
     void theFormerValuesKeepAClusterAsItIsAndEndTheWait() {
         var text = text(
-                "pg_rpo: 1048576, pg_disk_full_read_only: false, pgbouncer_limit_pools: false, pg_replica_max_lag: off",
+                "pg_rpo: 1048576, pg_disk_full_read_only: false, pgbouncer_limit_pools: false, pg_replica_max_lag: off,"
+                        + " pgbouncer_poolmode: transaction, haproxy_follow_rules: false",
                 REPLICA);
 
         assertThat(plan(ofAnEarlierRelease(text("", REPLICA)), text))
@@ -212,7 +215,7 @@ final class ChangedDefaultsTest {
 
     @Test
     void aDefaultThatCouldStarveSessionsHasToBeDeclared() {
-        var sessions = POOLS + ", pgbouncer_poolmode: session";
+        var sessions = POOLS + ", pgbouncer_poolmode: session, pgbouncer_queue_sessions: true";
         var before = ofAnEarlierRelease(text(sessions, REPLICA));
 
         assertThat(outcome(before, text(sessions, REPLICA)))
@@ -229,11 +232,42 @@ final class ChangedDefaultsTest {
     }
 
     @Test
+    void aDefaultThatWouldShutOutConnectedClientsHasToBeDeclared() {
+        var before = ofAnEarlierRelease(text("", REPLICA));
+
+        assertThat(refusals(before, "", new ConnectedClients(true, 400, List.of())))
+                .isEmpty();
+        assertThat(refusals(before, "", new ConnectedClients(true, 401, List.of())))
+                .contains("only 400 of the 401 clients", "declare pgbouncer_poolmode");
+        assertThat(refusals(
+                        before,
+                        "pg_databases: [ { name: a, pool_connlimit: 9 } ]",
+                        new ConnectedClients(true, 10, List.of())))
+                .contains("only 9 of the 10 clients");
+        assertThat(refusals(before, "", new ConnectedClients(true, 0, List.of("198.51.100.7"))))
+                .contains("198.51.100.7", "declare haproxy_follow_rules");
+        assertThat(refusals(before, "", new ConnectedClients(false, 0, List.of())))
+                .contains("has not counted");
+        assertThat(refusals(
+                        before,
+                        "pgbouncer_poolmode: transaction, haproxy_follow_rules: true",
+                        new ConnectedClients(false, 999, List.of("198.51.100.7"))))
+                .isEmpty();
+    }
+
+    private static String refusals(ClusterState state, String variables, ConnectedClients clients) {
+        var declared = cluster(read(text(variables, REPLICA), knowing(state)), "orders");
+        return String.join("\n", ChangedDefaults.refusals(declared, state, clients));
+    }
+
+    @Test
     void anAdoptionTakesNoDefault() {
         var adopted = adopted(text(POOLS, REPLICA));
 
         assertThat(durability(adopted.settings())).isEqualTo(ASYNC);
-        assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(adopted))).hasSize(ChangedDefaults.ALL.size());
+        assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(adopted)))
+                .as("all but pgbouncer_queue_sessions, which has no effect without session pools")
+                .hasSize(ChangedDefaults.ALL.size() - 1);
         assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(adopted(text("pg_rpo: 1MB", REPLICA)))))
                 .noneMatch(sentence -> sentence.contains("pg_rpo"));
     }

@@ -66,11 +66,20 @@ class InventorySettingsTest {
                 .isEqualTo(ClusterSettings.defaults()
                         .withBounds(ClusterSettings.DEFAULT_RTO, 0)
                         .withNamed(new TreeMap<>(Map.of(
-                                "pg_sync_strict", "false",
-                                "pg_failover_delay", "3s",
-                                "pg_disk_full_read_only", "true",
-                                "pgbouncer_limit_pools", "true",
-                                "pg_replica_max_lag", "30s")))
+                                "pg_sync_strict",
+                                "false",
+                                "pg_failover_delay",
+                                "3s",
+                                "pg_disk_full_read_only",
+                                "true",
+                                "pgbouncer_limit_pools",
+                                "true",
+                                "pgbouncer_queue_sessions",
+                                "false",
+                                "haproxy_follow_rules",
+                                "true",
+                                "pg_replica_max_lag",
+                                "30s")))
                         .withPeriphery(settings.around())
                         .withInterior(settings.inside()));
     }

@@ -54,6 +54,7 @@ class OrchestratorTest {
                 directory.resolve("matriarch.conf"), """
                 matriarch {
                   http.listen = "127.0.0.1:%d"
+                  http.require-token = false
                   cluster.listen = "127.0.0.1:%d"
                   journal.url = "jdbc:h2:file:%s/journal"
                   ssh { identity-file = "%s", known-hosts = "%s" }

@@ -61,6 +61,7 @@ class PeerTlsIT {
                 matriarch {
                   data-directory = "%1$s"
                   http.listen = "127.0.0.1:0"
+                  http.require-token = false
                   cluster.listen = "127.0.0.1:%2$d"
                   journal.url = "jdbc:h2:file:%1$s/journal"
                   ssh { identity-file = "%3$s", known-hosts = "%3$s" }

@@ -77,6 +77,7 @@ class SeveralOrchestratorsTest {
         var file = Files.createFile(directory.resolve("empty"));
         var config = Files.writeString(directory.resolve("matriarch.conf"), """
                 matriarch {
+                  http.require-token = false
                   cluster.seeds = ["127.0.0.1:25520", "127.0.0.1:25521"]
                   journal.url = "jdbc:postgresql://127.0.0.1/journal"
                   ssh { identity-file = "%s", known-hosts = "%s" }

@@ -14,6 +14,7 @@ import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.defaults.SecretParameters;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -66,7 +67,7 @@ public final class PatroniKeys {
         return node.toString();
     }
 
-    /** The fields that tell of a pending restart, if any. A new value that is not the inventory's is shown as "?". */
+    /** The fields that tell of a pending restart, if any. A new value that is not the inventory's is shown as "?", and so is one that can hold a secret. */
     public static ObjectNode pendingRestart(PostgresReport server, AgentConfig config) {
         var node = JSON.objectNode();
         server.parameters().filter(_ -> server.waitsForRestart()).ifPresent(report -> {
@@ -74,11 +75,14 @@ public final class PatroniKeys {
             report.pending().forEach((name, old) -> {
                 var isAltered =
                         report.altered().stream().flatMap(List::stream).anyMatch(sentence -> sentence.contains(name));
+                var isSecret = SecretParameters.include(name);
                 reasons.putObject(name)
-                        .put("old_value", old)
+                        .put("old_value", isSecret ? "?" : old)
                         .put(
                                 "new_value",
-                                isAltered ? "?" : config.settings().parameters().getOrDefault(name, "?"));
+                                isAltered || isSecret
+                                        ? "?"
+                                        : config.settings().parameters().getOrDefault(name, "?"));
             });
         });
         return node;
@@ -174,7 +178,11 @@ public final class PatroniKeys {
         postgres.put("use_pg_rewind", true);
         postgres.put("use_slots", true);
         var parameters = JSON.objectNode();
-        config.settings().parameters().forEach(parameters::put);
+        config.settings().parameters().forEach((name, value) -> {
+            if (!SecretParameters.include(name)) {
+                parameters.put(name, value);
+            }
+        });
         postgres.set("parameters", parameters);
         node.set("postgresql", postgres);
         config.settings().inside().upstream().ifPresent(upstream -> {

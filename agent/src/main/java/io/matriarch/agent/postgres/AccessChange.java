@@ -38,18 +38,23 @@ final class AccessChange {
         }
     }
 
-    /** Whether PostgreSQL understands the file; if not, what was declared is left out of it. */
+    /** Whether PostgreSQL understands the declared rules; if not, the file gets the last ones that it has accepted. */
     Outcome check(ServerSettings settings) throws IOException {
-        if (postmaster.running().isEmpty()) {
+        if (postmaster.running().isEmpty() || !installation.hasDeclaredAccess(settings)) {
             return new Outcome.Done();
         }
-        var answer = sql.ask(PATIENCE, AccessChange::mistakes);
-        if (answer instanceof Sql.Answer.Value<String>(var mistakes) && !mistakes.isEmpty()) {
-            installation.discardDeclaredAccess(settings);
-            return new Outcome.Failed(
-                    "the declared pg_hba.conf rules are not applied, because PostgreSQL rejects " + mistakes);
+        if (!(sql.ask(PATIENCE, AccessChange::mistakes) instanceof Sql.Answer.Value<String>(var mistakes))) {
+            return new Outcome.Done();
         }
-        return new Outcome.Done();
+        installation.judgeAccess(settings, mistakes.isEmpty());
+        if (mistakes.isEmpty()) {
+            return new Outcome.Done();
+        }
+        if (!sql.ask(PATIENCE, AccessChange::mistakes).toOptional().orElse("").isEmpty()) {
+            installation.closeAccess(settings);
+        }
+        return new Outcome.Failed(
+                "the declared pg_hba.conf rules are not applied, because PostgreSQL rejects " + mistakes);
     }
 
     /** That a rule for encrypted connections matches nobody without a certificate is no mistake of the file. */

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.internal.access.AdmittedNetworks;
 import io.matriarch.agent.internal.access.RuleFiles;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.LdapPasswordFile;
@@ -24,6 +25,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -156,6 +158,23 @@ public record AccessRules(
                 List.copyOf(rules.memberNetworks()));
     }
 
+    /** What any member admits, as the primary or as a standby. */
+    public static AdmittedNetworks admitted(ClusterSettings cluster, List<Member> members, Optional<String> inherited) {
+        var instances = members.stream()
+                .collect(Collectors.toMap(
+                        member -> Standing.of(member, false),
+                        member -> member,
+                        (first, _) -> first,
+                        LinkedHashMap::new))
+                .values()
+                .stream()
+                .flatMap(member ->
+                        Stream.of(true, false).map(primary -> files(cluster, members, member, primary, inherited)));
+        var otherSite = SitePair.of(cluster).stream().flatMap(pair -> pair.hosts().stream());
+        return AdmittedNetworks.of(
+                instances.toList(), otherSite.map(AccessRules::single).toList());
+    }
+
     /** Those of an agent's own instance. */
     public static RuleFiles files(AgentConfig config, boolean primary, Optional<String> inherited) {
         var self = Member.of(config.instance(), config.members())
@@ -201,25 +220,34 @@ public record AccessRules(
                 .toList();
     }
 
-    /**
-     * The same without the declared rules. Where no user would be left, they stay up to the first line that PostgreSQL may
-     * have rejected: a later line could admit those whom that one restricts.
-     */
-    AccessRules withoutDeclared() {
-        var plain = declared.rules().stream()
-                .filter(this::holds)
-                .flatMap(rule -> rule.lines().stream())
-                .takeWhile(AccessRules::isPlain)
-                .toList();
-        var rest = others.equals("reject")
-                ? new AccessSpec(List.of(new AccessRule("", AccessRule.Scope.EVERYWHERE, plain)), true)
-                : AccessSpec.NONE;
-        return new AccessRules(own, members, osUser, replicator, rest, standing, encrypted, others);
+    /** The same with other rules of the cluster's own. */
+    AccessRules withDeclared(AccessSpec other) {
+        return new AccessRules(own, members, osUser, replicator, other, standing, encrypted, others);
     }
 
-    private static boolean isPlain(AccessRule.Line line) {
-        return line.method().matches("scram-sha-256|md5|reject|trust|ident|peer")
-                && (line.users() + line.databases()).matches("[^@/]*");
+    /** The same in words that PostgreSQL surely accepts. A line that it may have rejected keeps out all whom it could match. */
+    AccessRules closed() {
+        var plain = declared.rules().stream()
+                .map(rule -> new AccessRule(
+                        rule.title(),
+                        rule.scope(),
+                        rule.lines().stream().map(AccessRules::closed).toList()));
+        return withDeclared(new AccessSpec(plain.toList(), declared.exhaustive()));
+    }
+
+    private static AccessRule.Line closed(AccessRule.Line line) {
+        var hasPlainNames = (line.users() + line.databases()).matches("[^@/]*");
+        var hasPlainType = !line.type().equals("hostgssenc");
+        return hasPlainNames
+                        && hasPlainType
+                        && line.method().matches("scram-sha-256|md5|password|reject|trust|ident|peer")
+                ? line
+                : new AccessRule.Line(
+                        hasPlainType ? line.type() : "host",
+                        hasPlainNames ? line.databases() : "all",
+                        hasPlainNames ? line.users() : "all",
+                        line.address(),
+                        "reject");
     }
 
     /** The text of pg_hba.conf. */

@@ -52,10 +52,15 @@ public final class AdoptedServer implements AutoCloseable {
             throw new IOException("PostgreSQL is not running as a " + (primary ? "primary" : "standby"));
         }
         server.certify();
-        InheritedConfiguration.of(home).orElseThrow().copyInto(home.data(), files);
+        keepForClones();
         if (primary) {
             check(ask(connection -> SqlStep.execute(connection, Convergence.forMembers(connection, settings))));
         }
+    }
+
+    private void keepForClones() throws IOException {
+        var hbaFile = Path.of(Files.readAllLines(saved.resolve("paths")).get(1));
+        InheritedConfiguration.of(home).orElseThrow().withIncludedNames(hbaFile).copyInto(home.data(), files);
     }
 
     /** The leader of a standby cluster gets the slots that its standbys are going to use. */
@@ -76,7 +81,7 @@ public final class AdoptedServer implements AutoCloseable {
     /** Takes over the files alone, of a server that may be stopped or in any role. */
     public void takeFiles() throws IOException {
         server.certify();
-        InheritedConfiguration.of(home).orElseThrow().copyInto(home.data(), files);
+        keepForClones();
         redirect("", InheritedConfiguration.captured(saved));
     }
 

@@ -1,6 +1,6 @@
 package io.matriarch.agent.postgres;
-import java.time.Duration;
 
+import io.matriarch.agent.internal.access.AcceptedRules;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.backup.BackrestFiles;
@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -268,7 +269,7 @@ final class Installation {
         }
         parameters.holds(List.copyOf(configuration.held(role).keySet()));
         LdapPasswordFile.write(home.data(), files, settings);
-        files.configure(access(), hostBased(rules, settings));
+        files.configure(access(), hostBased(unlessRejected(rules), settings));
         files.configure(
                 home.data().resolve("pg_ident.conf"),
                 rules.identities(OsAccount.ofThisProcess().name())
@@ -314,7 +315,8 @@ final class Installation {
     private String hostBased(AccessRules rules, ServerSettings settings) throws IOException {
         var pools = settings.cluster().around().pooler().isPresent();
         return InheritedConfiguration.of(home)
-                .map(inherited -> rules.hostBased(inherited.hostBased(), pools))
+                .map(inherited ->
+                        LdapPasswordFile.withFullPath(rules.hostBased(inherited.hostBased(), pools), home.data()))
                 .orElseGet(rules::hostBased);
     }
 
@@ -333,10 +335,32 @@ final class Installation {
         return changes || hasNewPassword;
     }
 
-    /** Writes only what the cluster itself needs: with a rule that it does not understand no server starts. */
-    synchronized void discardDeclaredAccess(ServerSettings settings) throws IOException {
+    /** Records what PostgreSQL has said about the declared rules, and takes rejected ones out of the file. */
+    synchronized void judgeAccess(ServerSettings settings, boolean isAccepted) throws IOException {
         var rules = AccessRules.of(settings, account.name(), !isStandby());
-        files.write(access(), hostBased(rules.withoutDeclared(), settings));
+        AcceptedRules.of(home).after(rules.declared(), isAccepted).store(home, files);
+        if (!isAccepted) {
+            files.write(access(), hostBased(unlessRejected(rules), settings));
+        }
+    }
+
+    /** Whether the file has the declared rules, and so a check of it is one of them. */
+    synchronized boolean hasDeclaredAccess(ServerSettings settings) throws IOException {
+        return Files.readString(access())
+                .equals(hostBased(AccessRules.of(settings, account.name(), !isStandby()), settings));
+    }
+
+    private AccessRules unlessRejected(AccessRules rules) {
+        var known = AcceptedRules.of(home);
+        return known.rejected().equals(Optional.of(rules.declared()))
+                ? known.accepted().map(rules::withDeclared).orElseGet(rules::closed)
+                : rules;
+    }
+
+    /** For rules that were accepted once and are no longer, as after the loss of a file that they include. */
+    synchronized void closeAccess(ServerSettings settings) throws IOException {
+        new AcceptedRules(Optional.empty(), AcceptedRules.of(home).rejected()).store(home, files);
+        judgeAccess(settings, false);
     }
 
     /** Of a dead postmaster; one whose process id is in use again would keep the next from starting. The directory is ours. */

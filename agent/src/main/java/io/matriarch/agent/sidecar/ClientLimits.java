@@ -1,8 +1,9 @@
 package io.matriarch.agent.sidecar;
 
+import static io.matriarch.agent.sidecar.SessionQueue.number;
+
 import io.matriarch.protocol.spec.ServiceSpec;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -66,9 +67,5 @@ final class ClientLimits {
                 .findFirst()
                 .orElse(label)
                 .substring(label.length());
-    }
-
-    private static long number(Map<String, String> row, String column) {
-        return Long.parseLong(row.getOrDefault(column, "0"));
     }
 }

@@ -1,5 +1,7 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.internal.access.AdmittedNetworks;
+import io.matriarch.agent.internal.access.HostAccess;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -13,7 +15,14 @@ public final class Entourage {
     public static List<Sidecar> of(Situation situation) {
         return situation.retired()
                 ? List.of()
-                : Stream.concat(withoutPoolers(situation, true, List.of()).stream(), Pgbouncer.of(situation).stream())
+                : Stream.concat(
+                                withoutPoolers(
+                                        situation,
+                                        true,
+                                        List.of(),
+                                        HostAccess.unknown().admitted(situation.config()))
+                                        .stream(),
+                                Pgbouncer.of(situation).stream())
                         .toList();
     }
 
@@ -23,9 +32,10 @@ public final class Entourage {
      * @param quietFilter see {@link HaproxyVersion#takesFilter}
      * @param collectors see {@link PostgresExporter#collectorsOf}
      */
-    static List<Sidecar> withoutPoolers(Situation situation, boolean quietFilter, List<String> collectors) {
+    static List<Sidecar> withoutPoolers(
+            Situation situation, boolean quietFilter, List<String> collectors, AdmittedNetworks admitted) {
         return Stream.of(
-                        Haproxy.of(situation, quietFilter),
+                        Haproxy.of(situation, quietFilter, admitted),
                         PostgresExporter.of(situation, collectors),
                         PostgresExporter.ofPooler(situation),
                         BackupServer.of(situation))

@@ -1,5 +1,7 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.internal.access.AdmittedNetworks;
+import io.matriarch.agent.internal.access.HostAccess;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Proof;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
@@ -69,9 +71,11 @@ final class Haproxy {
     private final Situation situation;
     private final BalancerSpec balancer;
     private final boolean quietFilter;
+    private final AdmittedNetworks admitted;
     private final List<String> lines = new ArrayList<>();
 
-    private Haproxy(Situation situation, BalancerSpec balancer, boolean quietFilter) {
+    private Haproxy(Situation situation, BalancerSpec balancer, boolean quietFilter, AdmittedNetworks admitted) {
+        this.admitted = admitted;
         this.situation = situation;
         this.balancer = balancer;
         this.quietFilter = quietFilter;
@@ -83,12 +87,22 @@ final class Haproxy {
     }
 
     static Optional<Sidecar> of(Situation situation, boolean quietFilter) {
-        return situation.config().settings().around().balancer().map(balancer -> of(situation, balancer, quietFilter));
+        return of(situation, quietFilter, HostAccess.unknown().admitted(situation.config()));
     }
 
-    private static Sidecar of(Situation situation, BalancerSpec balancer, boolean quietFilter) {
+    static Optional<Sidecar> of(Situation situation, boolean quietFilter, AdmittedNetworks admitted) {
+        return situation
+                .config()
+                .settings()
+                .around()
+                .balancer()
+                .map(balancer -> of(situation, balancer, quietFilter, admitted));
+    }
+
+    private static Sidecar of(
+            Situation situation, BalancerSpec balancer, boolean quietFilter, AdmittedNetworks admitted) {
         var files = new TreeMap<String, String>();
-        var configuration = new Haproxy(situation, balancer, quietFilter).configuration();
+        var configuration = new Haproxy(situation, balancer, quietFilter, admitted).configuration();
         var roots = https(situation).map(TlsConfig::trustedPem);
         roots.ifPresent(pem -> files.put(ROOTS, pem));
         // Whoever has taken it over says so.
@@ -216,6 +230,8 @@ final class Haproxy {
                 "global",
                 "stats socket unix@%s mode 600 level admin expose-fd listeners".formatted(ADMIN_SOCKET),
                 "server-state-file " + STATE_FILE,
+                // From 3.3 on, the default ends the sessions of a worker that has seen 50 reloads.
+                "mworker-max-reloads " + (Integer.MAX_VALUE - 1),
                 "no strict-limits");
         section(
                 "defaults",
@@ -266,7 +282,7 @@ final class Haproxy {
         }
     }
 
-    /** Whoever is on the node may also put servers into maintenance; others only look. */
+    /** It has no login, so it changes nothing; the admin socket does. */
     private void statistics() {
         var own = situation.config().address();
         section(
@@ -276,8 +292,7 @@ final class Haproxy {
                 "http-request use-service prometheus-exporter if { path /metrics }",
                 "stats enable",
                 "stats uri /",
-                "stats refresh 10s",
-                "stats admin if { src %s 127.0.0.0/8 }".formatted(own));
+                "stats refresh 10s");
     }
 
     private void service(ServiceSpec service) {
@@ -293,7 +308,11 @@ final class Haproxy {
                 "balance " + service.balance(),
                 "option httpchk",
                 "option http-keep-alive");
-        service.allow().ifPresent(networks -> allowOnly(service, networks));
+        if (service.allow().isPresent()) {
+            allowOnly(service, service.allow().get());
+        } else if (AdmittedNetworks.areInForce(config.settings())) {
+            allowAsTheRulesDo(service);
+        }
         if (quietFilter) {
             // HAProxy 3.0.11 never closes a client that is still being connected when shutdown-sessions hits its
             // server.
@@ -336,8 +355,8 @@ final class Haproxy {
                 .filter(_ -> config.settings()
                         .around()
                         .pooler()
-                        .filter(Hop::hasSessionPooling)
-                        .isEmpty())
+                        .filter(PoolerSpec::hasTransactionPools)
+                        .isPresent())
                 .filter(_ -> config.members().stream()
                         .anyMatch(member -> member.rebootsSoon().isPresent()))
                 .ifPresent(port -> body(
@@ -384,6 +403,20 @@ final class Haproxy {
                 .distinct()
                 .forEach(source -> body("acl allowed src " + source));
         body("tcp-request connection reject unless allowed");
+    }
+
+    private void allowAsTheRulesDo(ServiceSpec service) {
+        var whole = new ArrayList<String>();
+        for (var range : admitted.ranges()) {
+            if (range.except().isEmpty()) {
+                whole.add(range.network());
+            } else {
+                var rejected = "rejected" + lines.size();
+                range.except().forEach(part -> body("acl %s src %s".formatted(rejected, part)));
+                body("tcp-request connection accept if { src %s } !%s".formatted(range.network(), rejected));
+            }
+        }
+        allowOnly(service, whole);
     }
 
     /** Whether every primary passes its check. */

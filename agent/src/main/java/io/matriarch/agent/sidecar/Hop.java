@@ -1,14 +1,11 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.protocol.spec.PoolMode;
-import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
 import io.matriarch.service.internal.PoolLimits;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * What a PgBouncer connects to, and the sizes of its pools.
@@ -34,12 +31,20 @@ enum Hop {
     Map<String, String> settings(PoolLimits limits) {
         var settings = new TreeMap<String, String>();
         settings.put("max_user_connections", String.valueOf(share(limits.perRole())));
-        settings.put("default_pool_size", String.valueOf(this == SERVER ? POOL_SIZE : share(POOL_SIZE + RESERVE)));
-        settings.put("reserve_pool_size", String.valueOf(this == SERVER ? RESERVE : 0));
+        settings.put(
+                "default_pool_size",
+                String.valueOf(this == SERVER ? sizeFor(POOL_SIZE + RESERVE) : share(POOL_SIZE + RESERVE)));
+        settings.put(
+                "reserve_pool_size",
+                String.valueOf(this == SERVER ? POOL_SIZE + RESERVE - sizeFor(POOL_SIZE + RESERVE) : 0));
         // After a login has timed out, as on a frozen server, a pool without connections disconnects its clients.
         settings.put("server_connect_timeout", this == SERVER ? "30" : "40");
-        // A login takes about seven round trips. But in session pooling an idle connection occupies a backend.
-        if (this == OTHER_SITE && !hasSessionPooling(limits.pooler())) {
+        // In session pooling an idle connection occupies a backend that another client may need.
+        if (limits.refusesExcessSessions()) {
+            settings.put("server_idle_timeout", "3");
+        }
+        // A login takes about seven round trips.
+        if (this == OTHER_SITE && !limits.pooler().hasSessionPools()) {
             settings.put("server_idle_timeout", "0");
             settings.put("server_lifetime", "86400");
         }
@@ -47,10 +52,15 @@ enum Hop {
     }
 
     PooledDatabase limits(PooledDatabase database) {
-        if (this == SERVER) {
-            return database;
-        }
         int size = database.size().orElse(POOL_SIZE);
+        if (this == SERVER) {
+            var total = (int)
+                    Math.min(Integer.MAX_VALUE, (long) size + database.reserve().orElse(RESERVE));
+            var enough = size == 0 ? 0 : Math.max(size, sizeFor(total));
+            return database.size().or(database::reserve).isPresent()
+                    ? database.sized(enough, total - enough)
+                    : database;
+        }
         return new PooledDatabase(
                 database.name(),
                 database.mode(),
@@ -68,16 +78,13 @@ enum Hop {
         return new PooledUser(user.name(), user.mode(), user.most().map(this::share));
     }
 
+    /** PgBouncer forwards a cancel request only while a pool has fewer connections than twice its size. */
+    private static int sizeFor(int withReserve) {
+        return withReserve / 2 + 1;
+    }
+
     /** A limit below 1 means none. */
     private int share(int limit) {
         return limit < 2 ? limit : (int) ((long) limit * eighths / SERVER.eighths);
-    }
-
-    static boolean hasSessionPooling(PoolerSpec pooler) {
-        return pooler.mode() == PoolMode.SESSION
-                || Stream.concat(
-                                pooler.databases().stream().map(PooledDatabase::mode),
-                                pooler.users().stream().map(PooledUser::mode))
-                        .anyMatch(Optional.of(PoolMode.SESSION)::equals);
     }
 }

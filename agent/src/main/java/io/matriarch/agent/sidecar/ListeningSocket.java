@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
 record ListeningSocket(InetSocketAddress endpoint, long uid, long inode) {
 
     private static final String LISTEN = "0A";
+    private static final String ESTABLISHED = "01";
 
     /** The kernel lists them before all connections, so the time does not grow with the number of clients. */
     static List<ListeningSocket> all() throws IOException {
@@ -42,6 +44,21 @@ record ListeningSocket(InetSocketAddress endpoint, long uid, long inode) {
                 into.add(new ListeningSocket(parse(fields[1]), Long.parseLong(fields[7]), Long.parseLong(fields[9])));
             }
         }
+    }
+
+    /** The addresses that are connected to any of these local ports. */
+    static Set<InetAddress> peersAt(List<Integer> ports) throws IOException {
+        var peers = new LinkedHashSet<InetAddress>();
+        for (var table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+            for (var line : Files.exists(table) ? Files.readAllLines(table) : List.<String>of()) {
+                var fields = line.strip().split(" +", 5);
+                if (fields[3].equals(ESTABLISHED)
+                        && ports.contains(parse(fields[1]).getPort())) {
+                    peers.add(parse(fields[2]).getAddress());
+                }
+            }
+        }
+        return peers;
     }
 
     /** The address is printed as 32-bit words in the processor's byte order. */

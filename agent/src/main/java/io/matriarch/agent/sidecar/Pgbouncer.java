@@ -225,7 +225,7 @@ final class Pgbouncer {
         lines.add(DATABASES);
         connection.ifPresent(way -> limits.databases().forEach(database -> lines.add(line(hop.limits(database), way))));
         lines.add("[users]");
-        pooler.users().stream()
+        limits.users().stream()
                 .filter(user -> user.mode().isPresent() || user.most().isPresent())
                 .forEach(user -> lines.add(line(hop.limits(user))));
         lines.add("[pgbouncer]");
@@ -320,7 +320,8 @@ final class Pgbouncer {
         settings.put("ignore_startup_parameters", String.join(", ", ignored));
         // Whoever lost its server has the next one as soon as there is one.
         settings.put("server_login_retry", "0.1");
-        settings.put("server_fast_close", "1");
+        // Sessions have to outlast RECONNECT, and a reload, at which older versions retire all connections with TLS.
+        settings.put("server_fast_close", "0");
         settings.put("tcp_keepidle", "5");
         settings.put("tcp_keepintvl", "5");
         settings.put("tcp_keepcnt", "8");

@@ -32,6 +32,9 @@ final class PoolerConsole {
     /** Who may give commands, through the unix socket only, without a password. */
     static final String USER = HostAccess.CONSOLE_USER;
 
+    /** Closes each server connection when its client gives it back. */
+    static final String RECONNECT = "RECONNECT";
+
     private static final Logger LOG = LoggerFactory.getLogger(PoolerConsole.class);
     private static final int PROTOCOL_3 = 3 << 16;
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
@@ -65,7 +68,7 @@ final class PoolerConsole {
                     hold(channel);
                     continue;
                 }
-                if (command.equals("PAUSE") || command.equals("RELOAD")) {
+                if (List.of("PAUSE", "RELOAD", RECONNECT).contains(command)) {
                     awaitServerLogins(channel);
                 }
                 send(channel, query(command));
@@ -125,13 +128,36 @@ final class PoolerConsole {
     /** The answers to several questions, with one login. */
     List<List<SortedMap<String, String>>> askAll(List<String> questions) throws IOException {
         var answers = new ArrayList<List<SortedMap<String, String>>>();
-        try (var channel = connect()) {
+        try (var session = open()) {
             for (var question : questions) {
-                send(channel, query(question));
-                answers.add(answer(channel, question, QUESTION_TIMEOUT).rows);
+                answers.add(session.ask(question));
             }
         }
         return answers;
+    }
+
+    /** For frequent questions, because PgBouncer logs each login to its console. */
+    Session open() throws IOException {
+        return new Session(connect());
+    }
+
+    /** One login. After a failure it has to be closed. */
+    final class Session implements Closeable {
+        private final SocketChannel channel;
+
+        private Session(SocketChannel channel) {
+            this.channel = channel;
+        }
+
+        List<SortedMap<String, String>> ask(String question) throws IOException {
+            send(channel, query(question));
+            return answer(channel, question, QUESTION_TIMEOUT).rows;
+        }
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
+        }
     }
 
     private Table answer(SocketChannel channel, String request, Duration timeout) throws IOException {

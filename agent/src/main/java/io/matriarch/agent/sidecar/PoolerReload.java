@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.internal.server.PoolerVersion;
 import io.matriarch.protocol.spec.PoolerSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -49,6 +50,28 @@ record PoolerReload(Sidecar wanted, List<SortedMap<String, String>> loaded) {
                     (_, text) -> SINCE_1_21.matcher(text).replaceAll(""));
         }
         return supported;
+    }
+
+    /**
+     * Whether the reload changes the mode of any of these rows of {@code SHOW POOLS}. Its server connections then have to be renewed, because
+     * they hold the state of other clients.
+     */
+    boolean changesMode(List<SortedMap<String, String>> pools) {
+        var configured = configured();
+        return pools.stream()
+                .filter(pool -> configured.contains(pool.get("database")))
+                .anyMatch(pool -> !modeIn(Pattern.quote(pool.getOrDefault("user", "")) + " = pool_mode=")
+                        .or(() -> modeIn(Pattern.quote(pool.getOrDefault("database", "")) + " = host=.* pool_mode="))
+                        .or(() -> modeIn("pool_mode = "))
+                        .equals(Optional.ofNullable(pool.get("pool_mode"))));
+    }
+
+    private Optional<String> modeIn(String startOfLine) {
+        return Pattern.compile("(?m)^" + startOfLine + "(\\w+)")
+                .matcher(configuration())
+                .results()
+                .map(found -> found.group(1))
+                .findFirst();
     }
 
     /** A database is disabled whenever it has no server, because a login would wait for one. */

@@ -60,11 +60,6 @@ record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
         if (mode == SslMode.VERIFY_FULL) {
             settings.put("server_tls_ca_file", ROOTS);
         }
-        if (mode != SslMode.DISABLE) {
-            // With server TLS, older versions retire all server connections at every reload. Sessions have to outlast a
-            // renewal, and a change of another role.
-            settings.put("server_fast_close", "0");
-        }
         return settings;
     }
 
@@ -87,7 +82,6 @@ record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
         var declared = config.settings().value(NamedSetting.UPSTREAM_SSLMODE).orElseThrow();
         var mode = towardsClients() == Encryption.REQUIRED && !declared.isEncrypted() ? SslMode.REQUIRE : declared;
         settings.put("server_tls_sslmode", mode.word());
-        settings.put("server_fast_close", "0");
         // Without a file, every reload parses all of the system's CA certificates.
         config.settings()
                 .value(NamedSetting.UPSTREAM_SSLROOTCERT)

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The exporters that run as sidecars: Prometheus' postgres_exporter, or the pg_exporter that {@code pg_exporter_program} names. They
@@ -143,10 +145,17 @@ final class PostgresExporter {
                 PROGRAM, listenFlag(config, port), "--extend.query-path=" + QUERIES_FILE, "--no-collector.database"));
         var files = new TreeMap<String, String>();
         // Only the driver reads this file. The exporter itself exits on a password with a space, and logs that
-        // password.
+        // password. Anybody can name another server in /probe, so the line matches only this one's socket.
         files.put(
                 PASSWORD_FILE,
-                "*:*:*:*:" + password(config).replace("\\", "\\\\").replace(":", "\\:"));
+                Stream.of(
+                                home(config).sockets().toString(),
+                                "*",
+                                "*",
+                                MetricsSpec.ROLE.name().value(),
+                                password(config))
+                        .map(field -> field.replace("\\", "\\\\").replace(":", "\\:"))
+                        .collect(Collectors.joining(":")));
         var queries = new ExporterQueries(collectors);
         files.put(QUERIES_FILE, queries.text());
         command.addAll(queries.options());

@@ -1,6 +1,7 @@
 package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.internal.access.AccessWatch;
+import io.matriarch.agent.internal.access.PublishedPasswords;
 import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Home;
@@ -13,8 +14,8 @@ import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.condition.Condition;
+import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.host.MemberStatus;
-import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.runtime.Deadline;
 import java.io.IOException;
@@ -61,6 +62,7 @@ public final class SidecarKeeper implements AutoCloseable {
     private final Routing routing;
     private final AccessWatch access;
     private final Detour detour;
+    private final ClientWatch clients;
     private volatile Optional<PoolerVersion> pooler = Optional.empty();
     private volatile Optional<HaproxyVersion> haproxy = Optional.empty();
     private volatile List<String> collectors = List.of();
@@ -105,6 +107,12 @@ public final class SidecarKeeper implements AutoCloseable {
         this.formerPrimary = new FormerPrimaryProbe(waiting.ticker());
         this.routing = new Routing(directory.resolve("haproxy"), waiting.ticker(), formerPrimary);
         this.detour = new Detour(waiting, this::redirect);
+        this.clients = new ClientWatch(
+                directory,
+                waiting,
+                troubles,
+                new ClientWatch.Sources(
+                        this::current, () -> access.current().admitted(current().config()), this::isHeld));
         this.othersWait = waiting.deadline(Duration.ZERO);
     }
 
@@ -132,6 +140,7 @@ public final class SidecarKeeper implements AutoCloseable {
                     pooler.filter(PoolerVersion::showsState).isPresent(),
                     new LostClients(directory, waiting, this::suspect));
             threads.add(Thread.ofVirtual().name("service probe").start(() -> probe.run(this::current, troubles)));
+            threads.add(Thread.ofVirtual().name("client watch").start(clients::run));
             threads.add(Thread.ofVirtual()
                     .name("cancel relay")
                     .start(new CancelRelay(
@@ -141,6 +150,7 @@ public final class SidecarKeeper implements AutoCloseable {
                             () -> pooler.filter(PoolerVersion::tracksPreparedStatements)
                                     .isPresent())::run));
         }
+        troubles.tell(Condition.Code.ADVICE, PublishedPasswords.SUBJECT, PublishedPasswords.inForce(next.config()));
         situation.ifPresent(before -> noteChanges(before, next));
         situation = Optional.of(next);
         routing.consider(next);
@@ -234,15 +244,16 @@ public final class SidecarKeeper implements AutoCloseable {
 
     private void direct(Situation next) {
         poolers = next.retired() ? List.of() : Pgbouncer.of(withDrain(next), detour.follow(next), access.current());
-        var transactions = next.config().settings().around().pooler().filter(spec -> spec.mode() != PoolMode.SESSION);
+        var transactions = next.config().settings().around().pooler().filter(PoolerSpec::hasTransactionPools);
         troubles.tell(
                 Condition.Code.ADVICE,
                 "PgBouncer's version",
                 transactions.flatMap(_ -> pooler).flatMap(PoolerVersion::advice));
-        var inputs = List.<Object>of(next.config(), next.leader(), next.retired(), haproxy, collectors);
+        var admitted = access.current().admitted(next.config());
+        var inputs = List.<Object>of(next.config(), next.leader(), next.retired(), haproxy, collectors, admitted);
         if (!inputs.equals(renderedFrom) && (next.retired() || othersWait.hasPassed())) {
             var quietFilter = haproxy.map(HaproxyVersion::takesFilter).orElse(true);
-            others = next.retired() ? List.of() : Entourage.withoutPoolers(next, quietFilter, collectors);
+            others = next.retired() ? List.of() : Entourage.withoutPoolers(next, quietFilter, collectors, admitted);
             renderedFrom = inputs;
         } else if (!inputs.equals(renderedFrom)) {
             // HAProxy's orders name the former primary.
@@ -261,22 +272,41 @@ public final class SidecarKeeper implements AutoCloseable {
     /** A pool tells clients the parameters of its first server connection until RECONNECT, also {@code default_transaction_read_only}. */
     public synchronized void considerReadOnly(boolean now) {
         if (readOnly && !now) {
-            for (var sidecar : poolers) {
-                if (sidecar.reload() instanceof Reload.Console console) {
-                    Thread.startVirtualThread(
-                            () -> reconnect(directory.resolve(sidecar.name()).resolve(console.socket())));
-                }
-            }
+            Thread.startVirtualThread(() -> reconnect().ifPresent(LOG::warn));
         }
         readOnly = now;
     }
 
-    private void reconnect(Path socket) {
-        try {
-            new PoolerConsole(socket, waiting).tell(List.of("RECONNECT"));
-        } catch (IOException failure) {
-            LOG.warn("cannot send RECONNECT to {}: {}", socket, failure.getMessage());
+    /** Has both poolers close each server connection when its client gives it back. Returns why one may not have done so. */
+    public Optional<String> reconnect() {
+        var problems = new ArrayList<String>();
+        for (var sidecar : poolersByWorker().values()) {
+            try {
+                if (sidecar.reload() instanceof Reload.Console console) {
+                    new PoolerConsole(directory.resolve(sidecar.name()).resolve(console.socket()), waiting)
+                            .tell(List.of(PoolerConsole.RECONNECT));
+                }
+            } catch (IOException failure) {
+                problems.add("%s has not confirmed RECONNECT: %s".formatted(sidecar.name(), failure.getMessage()));
+            }
         }
+        return hasBegun() ? problems.stream().reduce("%s; %s"::formatted) : Optional.of("its agent is starting");
+    }
+
+    /** Empty while that is unknown. Takes no lock. */
+    public Optional<ClientsReport.Connected> connected() {
+        return clients.connected();
+    }
+
+    /** Also between two primaries, and until that pooler has been resumed. */
+    private synchronized boolean isHeld(String pooler) {
+        var now = current();
+        return now.betweenLeaders()
+                || now.succession().isPresent()
+                || poolers.stream()
+                        .filter(sidecar -> sidecar.name().equals(pooler))
+                        .noneMatch(sidecar -> sidecar.orders().contains(Pgbouncer.RESUME)
+                                && worker(pooler).isAt(sidecar));
     }
 
     private synchronized Situation current() {

@@ -359,7 +359,14 @@ final class SidecarProcess {
         try {
             var holds = sidecar.orders().contains(Pgbouncer.HOLD);
             var commands = new ArrayList<>(holds ? sidecar.orders() : List.of());
-            commands.addAll(new PoolerReload(sidecar, console.ask("SHOW DATABASES")).commands());
+            var before = console.askAll(List.of("SHOW DATABASES", "SHOW POOLS"));
+            var reload = new PoolerReload(sidecar, before.getFirst());
+            commands.addAll(reload.commands());
+            if (reload.changesMode(before.getLast())) {
+                // Otherwise a client could keep a used connection for its session.
+                console.tell(List.of(holds ? Pgbouncer.HOLD : "PAUSE"));
+                commands.add(PoolerConsole.RECONNECT);
+            }
             var logged = Files.exists(log()) ? Files.size(log()) : 0;
             console.tell(commands);
             var loaded = new PoolerReadBack(Files.readString(home.resolve(Pgbouncer.CONFIGURATION)));

@@ -66,7 +66,8 @@ class PostgresExporterTest {
                         "DATA_SOURCE_URI",
                         uri -> assertThat(uri)
                                 .startsWith("/postgres?host=%2Fsrv%2F100%25%20pg%2Fpg-test-1%2Fsockets&port=5432&"));
-        assertThat(exporter.files()).containsEntry("password", "*:*:*:*:open sesame");
+        assertThat(exporter.files())
+                .containsEntry("password", "/srv/100% pg/pg-test-1/sockets:*:*:dbuser_monitor:open sesame");
         assertThat(exporter.environment().toString()).doesNotContain("sesame");
     }
 

@@ -142,6 +142,7 @@ final class AccessSystemIT {
                 .concat("vars:\n")
                 .concat("""
                 pg_cluster: pg-shop
+                pgbouncer_poolmode: transaction
                 pg_exporter_enabled: true
                 pgbackrest_enabled: false
                 pgbouncer_auth_query: true

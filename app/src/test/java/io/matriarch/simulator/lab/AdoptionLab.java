@@ -97,8 +97,13 @@ final class AdoptionLab implements AutoCloseable {
 
     /** Gives the hosts PgBouncer 1.24 of Debian 13, whichever is installed. To be called before the build. */
     void useNewPgbouncer() throws IOException, InterruptedException {
-        var directory = "/var/cache/matriarch-pgbouncer";
-        install("../scripts/debian-13-program", "/usr/sbin/pgbouncer", directory);
+        useOfDebian13("/usr/sbin/pgbouncer");
+    }
+
+    /** The same for any one program. */
+    void useOfDebian13(String program) throws IOException, InterruptedException {
+        var directory = "/var/cache/matriarch-" + Path.of(program).getFileName();
+        install("../scripts/debian-13-program", program, directory);
         sshdSettings = "SetEnv PATH=%s/bin:/usr/local/bin:/usr/bin:/bin\n".formatted(directory);
     }
 

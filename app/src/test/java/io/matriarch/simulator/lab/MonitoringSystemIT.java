@@ -121,6 +121,7 @@ final class MonitoringSystemIT {
                         %s: { pg_seq: 3, pg_role: replica, zone: b }
                       vars:
                         pg_cluster: pg-shop
+                        pgbouncer_poolmode: transaction
                         pg_rpo: 0
                         pg_rto: 20
                         pg_cross_zone_sync: prefer

@@ -49,7 +49,7 @@ record Site(AdoptionLab lab, String name, int firstHost) {
         return hosts().stream().map(lab::address).collect(Collectors.joining(","));
     }
 
-    /** Its group in an inventory, with more keys for the first host, the third and the cluster. */
+    /** Its group in an inventory, with more keys for the first host, the third and the cluster. It declares transaction pooling. */
     String group(String first, String third, String vars) {
         return """
                     %1$s:
@@ -57,7 +57,8 @@ record Site(AdoptionLab lab, String name, int firstHost) {
                         %2$s: { pg_seq: 1, pg_role: primary, %5$s }
                         %3$s: { pg_seq: 2, pg_role: replica }
                         %4$s: { pg_seq: 3, %6$s }
-                      vars: { pg_cluster: %1$s, pg_users: [ { name: app, password: app-secret } ], pg_exporter_enabled: false, %7$s }
+                      vars: { pg_cluster: %1$s, pg_users: [ { name: app, password: app-secret } ], pg_exporter_enabled: false,
+                              pgbouncer_poolmode: transaction, %7$s }
                 """.formatted(
                         name, address(), lab.address(firstHost + 1), lab.address(firstHost + 2), first, third, vars);
     }

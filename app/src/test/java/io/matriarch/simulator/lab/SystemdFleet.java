@@ -38,7 +38,7 @@ final class SystemdFleet implements AutoCloseable {
                 ? TestHosts.bootDebian13("fleet" + number, subnet, 11, size)
                 : TestHosts.boot("fleet" + number, subnet, 11, size);
         Files.writeString(directory.resolve("matriarch.conf"), """
-        matriarch { http.listen = "127.0.0.1:%d", cluster.listen = "127.0.0.1:2%1$d", data-directory = "%s"
+        matriarch { http.require-token = false, http.listen = "127.0.0.1:%d", cluster.listen = "127.0.0.1:2%1$d", data-directory = "%s"
           ssh { identity-file = "%s", known-hosts = "%s" } }
         """.formatted(
                         port, directory, hosts.adminKey(), hosts.knownHosts()));

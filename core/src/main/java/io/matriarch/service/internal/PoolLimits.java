@@ -6,19 +6,27 @@ import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
+import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
 import io.matriarch.protocol.spec.TuningSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Keeps the pools of both PgBouncers of a primary within {@code max_connections}. PgBouncer has no limit across all pools, only one for each
+ * Keeps the transaction pools of both PgBouncers of a primary within {@code max_connections}. PgBouncer has no limit across all pools, only one for each
  * database and one for each role. So its part is divided among the databases or among the roles, whichever are fewer. A limit of 0 means none.
+ *
+ * <p>A database in session pooling has no limit but the server's, like port 5432. A pool's size belongs to its database, so a role that
+ * declares transaction pooling there gets a limit of its own.
  */
 public final class PoolLimits {
 
     public static final int POOL_SIZE = 32;
     public static final int RESERVE = 32;
+
+    /** More than any server admits. */
+    public static final int SESSION_POOL_SIZE = 16_000;
 
     private static final DatabaseName MAINTENANCE = new DatabaseName("postgres");
     private static final int POOLERS = 2;
@@ -45,16 +53,22 @@ public final class PoolLimits {
         this.pooler = pooler;
         admitsUndeclaredRoles = pooler.databases().stream()
                 .anyMatch(database -> database.asker().isPresent());
-        var databases = declaredDatabases();
+        var databases = capped(declaredDatabases());
         var ofRole = shareOf(pooler.users().size());
         isNeeded = isInForce() && mostOfOnePooler(databases, 0) > budget();
         // A limit for each role would override what a database declares.
         isByRole = !admitsUndeclaredRoles
+                && !hasSessionDatabase()
                 && pooler.users().size() < databases.size()
                 && databases.stream()
                         .allMatch(database ->
                                 database.most().map(PoolLimits::limit).orElse(declaredSize(database)) <= ofRole);
-        share = isByRole ? ofRole : shareOf(databases.size());
+        share = isByRole
+                ? ofRole
+                : shareOf(databases.size()
+                        + (int) pooler.users().stream()
+                                .filter(this::needsOwnLimit)
+                                .count());
     }
 
     public PoolerSpec pooler() {
@@ -69,8 +83,60 @@ public final class PoolLimits {
     /** The declared databases and the one that every server has, each with its limits. */
     public List<PooledDatabase> databases() {
         return declaredDatabases().stream()
-                .map(database -> isNeeded ? limited(database) : database)
+                .map(database -> isForSessions(database) ? opened(database) : isNeeded ? limited(database) : database)
                 .toList();
+    }
+
+    /** The declared roles, each with its limit. */
+    public List<PooledUser> users() {
+        var most = isInForce() ? Math.min(share, POOL_SIZE + RESERVE) : POOL_SIZE + RESERVE;
+        return pooler.users().stream()
+                .map(user -> needsOwnLimit(user) ? new PooledUser(user.name(), user.mode(), Optional.of(most)) : user)
+                .toList();
+    }
+
+    /** Whether there are session pools whose clients get a connection or an error, instead of waiting. */
+    public boolean refusesExcessSessions() {
+        return pooler.hasSessionPools() && !queuesSessions();
+    }
+
+    private boolean queuesSessions() {
+        return settings.value(NamedSetting.POOLER_QUEUES_SESSIONS).orElse(true);
+    }
+
+    private boolean isForSessions(PooledDatabase database) {
+        return !queuesSessions() && database.mode().orElse(pooler.mode()) == PoolMode.SESSION;
+    }
+
+    private boolean hasSessionDatabase() {
+        return declaredDatabases().stream().anyMatch(this::isForSessions);
+    }
+
+    private boolean needsOwnLimit(PooledUser user) {
+        return user.mode().filter(mode -> mode != PoolMode.SESSION).isPresent()
+                && user.most().isEmpty()
+                && hasSessionDatabase();
+    }
+
+    private List<PooledDatabase> capped(List<PooledDatabase> databases) {
+        return databases.stream().filter(database -> !isForSessions(database)).toList();
+    }
+
+    private static PooledDatabase opened(PooledDatabase database) {
+        return database.size().isPresent() ? database : database.sized(SESSION_POOL_SIZE, 0);
+    }
+
+    /** How many clients surely get a connection to one server, if all are in session pooling. */
+    public int fewestSessions() {
+        var ofDatabases = databases().stream()
+                .filter(database -> database.mode().orElse(pooler.mode()) == PoolMode.SESSION)
+                .map(database ->
+                        Math.min(poolOf(database), limit(database.most().orElse(0))));
+        var ofRoles = pooler.users().stream()
+                .filter(user -> user.mode().orElse(pooler.mode()) == PoolMode.SESSION)
+                .map(user -> limit(user.most().orElse(perRole())));
+        var ofServer = (long) maxConnections() * POOLERS * PERCENT_FOR_EACH_POOLER / 100;
+        return Stream.concat(ofDatabases, ofRoles).reduce(ofServer, Math::min).intValue();
     }
 
     private PooledDatabase limited(PooledDatabase database) {
@@ -112,7 +178,7 @@ public final class PoolLimits {
 
     /** Present if the pools can use up {@code max_connections}: what to tell the operator. */
     public Optional<String> excess() {
-        var most = POOLERS * mostOfOnePooler(databases(), perRole());
+        var most = POOLERS * mostOfOnePooler(capped(databases()), perRole());
         if (most < maxConnections()) {
             return Optional.empty();
         }
@@ -124,15 +190,6 @@ public final class PoolLimits {
     /** Whether the pools could exceed their part without the limits. */
     public boolean limitsAnyPool() {
         return isNeeded;
-    }
-
-    /** Whether any client keeps its server connection until it disconnects. */
-    public boolean hasSessionPools() {
-        var session = Optional.of(PoolMode.SESSION);
-        return pooler.mode() == PoolMode.SESSION
-                || pooler.databases().stream()
-                        .anyMatch(database -> database.mode().equals(session))
-                || pooler.users().stream().anyMatch(user -> user.mode().equals(session));
     }
 
     public boolean isInForce() {

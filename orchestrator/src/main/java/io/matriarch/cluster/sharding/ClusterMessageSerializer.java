@@ -16,6 +16,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import java.io.IOException;
 import java.io.NotSerializableException;
@@ -31,6 +32,8 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
     private static final String GET_VIEW = "get-view";
     private static final String FIND_DRIFT = "find-drift";
     private static final String READ_CATALOG = "read-catalog";
+    private static final String RECONNECT = "reconnect";
+    private static final String RECONNECTION = "reconnection";
     private static final String CATALOG = "catalog";
     private static final String DRIFT = "drift";
     private static final String ACCEPTED = "accepted";
@@ -59,6 +62,8 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
             case ClusterActor.FindDrift m -> FIND_DRIFT;
             case DriftReport m -> DRIFT;
             case ClusterActor.ReadCatalog m -> READ_CATALOG;
+            case ClusterActor.Reconnect m -> RECONNECT;
+            case Reconnection m -> RECONNECTION;
             case Catalog m -> CATALOG;
             case CommandAnswer.Accepted m -> ACCEPTED;
             case CommandAnswer.Refused m -> REFUSED;
@@ -91,6 +96,10 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                                     .put("instance", m.instance().value())
                                     .put("archivesFirst", m.archivesFirst())
                                     .set("query", json.valueToTree(m.query().orElse(null)));
+                        case ClusterActor.Reconnect m ->
+                            json.createObjectNode()
+                                    .put("replyTo", refs.toSerializationFormat(m.replyTo()))
+                                    .put("instance", m.instance().value());
                         default -> message;
                     });
         } catch (IOException impossible) {
@@ -125,6 +134,12 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                                     ? Optional.of(json.treeToValue(tree.path("query"), RestoreQuery.class))
                                     : Optional.empty());
                 }
+                case RECONNECT -> {
+                    var tree = json.readTree(bytes);
+                    yield new ClusterActor.Reconnect(
+                            InstanceId.parse(tree.path("instance").asText()), replyTo(tree));
+                }
+                case RECONNECTION -> json.readValue(bytes, Reconnection.class);
                 case CATALOG -> json.readValue(bytes, Catalog.class);
                 case DRIFT -> json.readValue(bytes, DriftReport.class);
                 case ACCEPTED -> json.readValue(bytes, CommandAnswer.Accepted.class);

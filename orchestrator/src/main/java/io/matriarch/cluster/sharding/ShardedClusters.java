@@ -21,6 +21,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -158,6 +159,13 @@ public final class ShardedClusters implements ClusterGateway {
                         replyTo -> new ClusterActor.ReadCatalog(instance, archivesFirst, replyTo, query),
                         query.filter(RestoreQuery::checks).isPresent() ? CHECK_TIMEOUT : CATALOG_TIMEOUT)
                 .exceptionally(_ -> Catalog.unknown("the request timed out"));
+    }
+
+    @Override
+    public CompletionStage<Reconnection> reconnect(InstanceId instance) {
+        return entity(instance.cluster())
+                .<Reconnection>ask(replyTo -> new ClusterActor.Reconnect(instance, replyTo), DRIFT_PATIENCE)
+                .exceptionally(_ -> Reconnection.unknown("the request timed out"));
     }
 
     private CompletionStage<Optional<ClusterView>> look(ClusterName cluster) {

@@ -2,6 +2,7 @@ package io.matriarch.repository.internal;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.agent.internal.access.PublishedPasswords;
 import io.matriarch.failover.Timings;
 import io.matriarch.inventory.InventoryError;
 import io.matriarch.node.NodeProfile;
@@ -158,6 +159,11 @@ public record RepositoryCheck(
                             .map(why ->
                                     "the repository cannot be used from %s: %s".formatted(host, shown(why, repository)))
                             .ifPresent(refuse);
+                    if (getsPublishedPassphrase(result.probe(), results)) {
+                        refuse.accept(
+                                "cipher_pass is Pigsty's published default, so anybody with the repository's files can read them;"
+                                        + " declare another before the first backup");
+                    }
                 }
                 case RepositoryHosts.Reply.Unreachable(var why)
                 when before().isPresent() && changes(repository) && !tried.contains(repository) ->
@@ -173,6 +179,21 @@ public record RepositoryCheck(
                 archives && present.isPresent() && before().isEmpty(),
                 List.copyOf(destroys),
                 results.stream().anyMatch(this::exceedsDefault));
+    }
+
+    /** One that exists cannot change its passphrase, and a copy may have to read its source's. */
+    private boolean getsPublishedPassphrase(Probe probe, List<Result> results) {
+        var line = BackrestOptions.prefix(1) + "cipher-pass=" + PublishedPasswords.PASSPHRASE;
+        return probe.mayWrite()
+                && changes(probe.repository())
+                && probe.configuration().value().lines().anyMatch(line::equals)
+                && results.stream()
+                        .filter(result -> result.probe().repository() == probe.repository())
+                        .allMatch(result -> result.reply() instanceof RepositoryHosts.Reply.Tried reply
+                                && !isUnlisted(reply)
+                                && reply.info()
+                                        .filter(info -> info.contains("\"system-id\""))
+                                        .isEmpty());
     }
 
     /** A host that is added to a cluster has no say in the retention that is in force. */

@@ -277,8 +277,7 @@ final class TextInPostgresIT {
         var file = server().home().data().resolve("pg_hba.conf");
         // The view reads the file, so the server need not load it.
         Files.writeString(
-                file,
-                AccessRules.of(settings, "postgres", true).withoutDeclared().hostBased());
+                file, AccessRules.of(settings, "postgres", true).closed().hostBased());
         var own = column("SELECT type FROM pg_hba_file_rules").size();
         Files.writeString(file, AccessRules.of(settings, "postgres", true).hostBased());
         assertThat(column("SELECT error FROM pg_hba_file_rules WHERE error IS NOT NULL"))

@@ -6,6 +6,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.Optional;
 
@@ -20,6 +21,7 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = FromAgent.Requested.class, name = "requested"),
     @JsonSubTypes.Type(value = FromAgent.DriftFound.class, name = "drift-found"),
     @JsonSubTypes.Type(value = FromAgent.CatalogRead.class, name = "catalog"),
+    @JsonSubTypes.Type(value = FromAgent.Reconnected.class, name = "reconnected"),
     @JsonSubTypes.Type(value = FromAgent.AssignmentRequested.class, name = "assignment-requested")
 })
 public sealed interface FromAgent {
@@ -52,6 +54,9 @@ public sealed interface FromAgent {
 
     /** Answer to {@link ToAgent.FindDrift}. */
     record DriftFound(long question, DriftReport drift) implements FromAgent {}
+
+    /** Answer to {@link ToAgent.Reconnect}. */
+    record Reconnected(long question, Reconnection answer) implements FromAgent {}
 
     /** Answer to {@link ToAgent.ReadCatalog}. */
     record CatalogRead(long question, Catalog catalog) implements FromAgent {}

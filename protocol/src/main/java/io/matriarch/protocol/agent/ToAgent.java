@@ -36,6 +36,7 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = ToAgent.FindDrift.class, name = "find-drift"),
     @JsonSubTypes.Type(value = ToAgent.ChangeCatalog.class, name = "change-catalog"),
     @JsonSubTypes.Type(value = ToAgent.ReadCatalog.class, name = "read-catalog"),
+    @JsonSubTypes.Type(value = ToAgent.Reconnect.class, name = "reconnect"),
     @JsonSubTypes.Type(value = ToAgent.Drain.class, name = "drain"),
     @JsonSubTypes.Type(value = ToAgent.Jobs.class, name = "jobs"),
     @JsonSubTypes.Type(value = ToAgent.Retire.class, name = "retire")
@@ -156,6 +157,9 @@ public sealed interface ToAgent {
             this(question, archivesFirst, Optional.empty());
         }
     }
+
+    /** Have PgBouncer renew its server connections; answered by {@link FromAgent.Reconnected}. */
+    record Reconnect(long question) implements ToAgent {}
 
     /** Sent only to an agent whose reports have {@link AgentReport#clients}. */
     record Drain(DrainOrder order) implements ToAgent {}

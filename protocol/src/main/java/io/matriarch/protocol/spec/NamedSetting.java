@@ -94,6 +94,20 @@ public record NamedSetting<T>(
             "Whether all pools together are kept below `max_connections`; by default they are.",
             "true or false",
             NamedSetting::flag);
+    public static final NamedSetting<Boolean> POOLER_QUEUES_SESSIONS = declare(
+            "pgbouncer_queue_sessions",
+            "",
+            "Whether session pools have the sizes of transaction pools, and further clients wait for up to 120s; by default they do not.",
+            "true or false",
+            NamedSetting::flag);
+
+    public static final NamedSetting<Boolean> SERVICES_FOLLOW_RULES = declare(
+            "haproxy_follow_rules",
+            "",
+            "Whether a service without `allow` admits only addresses that the access rules admit for some role; by default it does.",
+            "true or false",
+            NamedSetting::flag);
+
     public static final NamedSetting<Duration> REPLICA_MAX_LAG = declare(
             "pg_replica_max_lag",
             "",
@@ -309,7 +323,7 @@ public record NamedSetting<T>(
     public static final NamedSetting<String> LC_CTYPE = declare(
             "pg_lc_ctype",
             "",
-            "Character classes for initdb; by default `pg_locale`.",
+            "Character classes for initdb; by default `pg_locale`, or `C.UTF-8` if that is not declared and the encoding is UTF8.",
             "the name of a locale",
             matching("[A-Za-z0-9._@-]{1,63}"));
 
@@ -494,6 +508,8 @@ public record NamedSetting<T>(
                         SWITCHOVER_DRAIN,
                         SWITCHOVER_PREWARM,
                         POOLER_LIMITS_POOLS,
+                        POOLER_QUEUES_SESSIONS,
+                        SERVICES_FOLLOW_RULES,
                         REPLICA_MAX_LAG,
                         CROSS_ZONE_SYNC,
                         PREFERRED_ZONE,

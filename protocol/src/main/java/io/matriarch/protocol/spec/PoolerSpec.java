@@ -6,6 +6,7 @@ import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * PgBouncer on each node of a cluster.
@@ -51,6 +52,28 @@ public record PoolerSpec(
     /** The same, where clients encrypt like that. */
     public PoolerSpec encrypted(Optional<Encryption> declared) {
         return new PoolerSpec(port, mode, databases, users, access, declared);
+    }
+
+    public PoolerSpec withMode(PoolMode other) {
+        return new PoolerSpec(port, other, databases, users, access, encryption);
+    }
+
+    /** Whether some client keeps its server connection until it disconnects. */
+    public boolean hasSessionPools() {
+        return modes().anyMatch(PoolMode.SESSION::equals);
+    }
+
+    /** Whether some client gives its server connection back after each transaction or statement. */
+    public boolean hasTransactionPools() {
+        return !modes().allMatch(PoolMode.SESSION::equals);
+    }
+
+    private Stream<PoolMode> modes() {
+        return Stream.of(
+                        Stream.of(Optional.of(mode)),
+                        databases.stream().map(PooledDatabase::mode),
+                        users.stream().map(PooledUser::mode))
+                .flatMap(declared -> declared.flatMap(Optional::stream));
     }
 
     /** Where it leads to the leader, whoever that is: clients that stay there come through a change of leader. */
@@ -105,6 +128,11 @@ public record PoolerSpec(
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
+        }
+
+        public PooledDatabase sized(int otherSize, int otherReserve) {
+            return new PooledDatabase(
+                    name, mode, Optional.of(otherSize), least, Optional.of(otherReserve), most, asker);
         }
 
         /** The same where that role asks, or nobody does. */

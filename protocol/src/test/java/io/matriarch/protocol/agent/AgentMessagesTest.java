@@ -22,6 +22,7 @@ import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.catalog.CatalogOrder;
 import io.matriarch.protocol.internal.drain.DrainOrder;
+import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -81,6 +82,7 @@ class AgentMessagesTest {
                         new ToAgent.Replied(3, RestReply.of(RestReply.Status.REFUSED, "paused")),
                         new ToAgent.Upgrade(new UpgradeMessage.Fetch(OPERATION, FIRST, 7)),
                         new ToAgent.FindDrift(7),
+                        new ToAgent.Reconnect(7),
                         new ToAgent.ChangeCatalog(
                                 CatalogOrder.opened(
                                         Instant.EPOCH,
@@ -134,6 +136,7 @@ class AgentMessagesTest {
                 new FromAgent.Rejected(Optional.empty(), "not understood"),
                 new FromAgent.Upgrade(
                         new UpgradeMessage.Answer(OPERATION, StepResult.failed(UpgradeStep.LINK, "no space"))),
+                new FromAgent.Reconnected(7, Reconnection.unknown("timed out")),
                 new FromAgent.CatalogRead(7, Catalog.unknown("timed out")),
                 new FromAgent.DriftFound(
                         7, new DriftReport(List.of("role app: CREATE ROLE"), Optional.of("no answer"))));

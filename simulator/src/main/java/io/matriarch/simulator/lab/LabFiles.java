@@ -27,6 +27,7 @@ final class LabFiles {
     static String inventory(List<Host> hosts, ClusterSettings settings) {
         return """
                 all:
+                  vars: { pgbouncer_poolmode: transaction }
                   children:
                     %1$s:
                       hosts:

@@ -151,6 +151,7 @@ final class Phrases {
                     ToAgent.ChangeCatalog _,
                     ToAgent.Drain _,
                     ToAgent.ReadCatalog _,
+                    ToAgent.Reconnect _,
                     ToAgent.Jobs _,
                     ToAgent.Consider _,
                     ToAgent.Confirm _ -> Optional.empty();

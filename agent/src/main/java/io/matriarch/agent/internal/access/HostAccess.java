@@ -7,6 +7,7 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What PgBouncer's rules depend on besides the agent's configuration, and the files that follow from it. Those are remembered, because
@@ -22,6 +23,9 @@ public final class HostAccess {
 
     private record Key(ClusterSettings settings, RuleFiles rules, boolean outdated) {}
 
+    private record Admitted(AgentConfig config, AdmittedNetworks networks) {}
+
+    private volatile @Nullable Admitted admitted;
     private final RoleCatalog catalog;
     private final Optional<String> inherited;
     private final Map<Key, String> files = new ConcurrentHashMap<>();
@@ -42,6 +46,16 @@ public final class HostAccess {
 
     Optional<String> inherited() {
         return inherited;
+    }
+
+    /** For the services of the instance's HAProxy. */
+    public AdmittedNetworks admitted(AgentConfig config) {
+        var known = admitted;
+        if (known == null || !known.config().equals(config)) {
+            known = new Admitted(config, AccessRules.admitted(config.settings(), config.members(), inherited));
+            admitted = known;
+        }
+        return known.networks();
     }
 
     /**

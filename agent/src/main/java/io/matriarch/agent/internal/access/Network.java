@@ -39,10 +39,31 @@ record Network(InetAddress base, BigInteger mask) {
 
     /** An address that stands for the clients in it: the last, which a narrower rule is least likely to name. */
     InetAddress sample() {
-        var bytes = base.getAddress();
-        var hosts = ones(Byte.SIZE * bytes.length).andNot(mask);
+        return address(number(base).or(ones(bits()).andNot(mask)));
+    }
+
+    /** Without the host's bits, with which PgBouncer matches nothing. Empty if the mask has gaps. */
+    Optional<String> withPrefix() {
+        return Optional.of(address(number(base).and(mask)).getHostAddress() + "/" + mask.bitCount())
+                .map(text -> text.replaceFirst("^(0:){7}0/", "::/"))
+                .filter(_ -> mask.equals(ones(bits()).andNot(ones(bits() - mask.bitCount()))));
+    }
+
+    /** As an HBA file of PgBouncer needs it. */
+    String forPooler() {
+        return withPrefix()
+                .orElseGet(() -> address(number(base).and(mask)).getHostAddress() + " "
+                        + address(mask).getHostAddress());
+    }
+
+    private int bits() {
+        return Byte.SIZE * base.getAddress().length;
+    }
+
+    private InetAddress address(BigInteger number) {
+        var bytes = new byte[base.getAddress().length];
         for (var i = 0; i < bytes.length; i++) {
-            bytes[i] |= hosts.shiftRight(Byte.SIZE * (bytes.length - 1 - i)).byteValue();
+            bytes[i] = number.shiftRight(Byte.SIZE * (bytes.length - 1 - i)).byteValue();
         }
         try {
             return InetAddress.getByAddress(bytes);

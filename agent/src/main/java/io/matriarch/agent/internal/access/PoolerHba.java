@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Writes PgBouncer's HBA file. That format knows neither groups nor two rules that must both hold, so each set of roles and databases that
@@ -136,9 +137,19 @@ public final class PoolerHba {
         var method = line.method().equals(HbaLine.TRUST) && !login.isTrusted(rules.self())
                 ? passwordMethod()
                 : line.method();
+        // PgBouncer reads no revocation list, so it would take a certificate that PostgreSQL refuses.
+        if (method.equals("cert") && hasRevocationList(rules.settings.parameters())) {
+            method = HbaLine.REJECT;
+        }
         return line.address().equals(ALL)
                 ? everywhere(line.type(), method)
-                : List.of(new Entry(line.type(), line.address(), method));
+                : List.of(new Entry(
+                        line.type(), line.network().map(Network::forPooler).orElse(line.address()), method));
+    }
+
+    static boolean hasRevocationList(Map<String, String> parameters) {
+        return Stream.of("ssl_crl_file", "ssl_crl_dir")
+                .anyMatch(name -> !parameters.getOrDefault(name, "").isEmpty());
     }
 
     private String passwordMethod() {

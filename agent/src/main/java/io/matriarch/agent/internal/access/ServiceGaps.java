@@ -35,6 +35,12 @@ public final class ServiceGaps {
     private static final String LOOKUP =
             "undeclared roles can fail on %2$s in a switchover, because the rules refuse %1$s, which looks their passwords up; admit it from addr: cluster";
 
+    private static final String REVOCATION =
+            "PgBouncer reads no certificate revocation list, so its cert rules refuse %1$s; connect to %3$s";
+    private static final String NO_NETWORK =
+            "%1$s cannot log in on %2$s from $ADDRESS, because HAProxy needs a network; write the rule with one, or declare allow for those services";
+    private static final String OPENED =
+            "the rule for %1$s opens %2$s to $ADDRESS for all roles, because HAProxy's clients arrive from a member; declare allow for those services";
     private static final int MOST_PROBES = 200;
 
     /**
@@ -52,6 +58,14 @@ public final class ServiceGaps {
     private final Map<String, Gap> gaps = new TreeMap<>();
     private final SortedSet<Integer> direct = new TreeSet<>();
 
+    private final Optional<AdmittedNetworks> admitted;
+
+    /** @param admitted by services without {@code allow}; empty if those admit every address */
+    @SuppressWarnings("OptionalUsedAsFieldOrParameterType") // the field
+    public ServiceGaps(Optional<AdmittedNetworks> admitted) {
+        this.admitted = admitted;
+    }
+
     /** @param services those that can lead to an instance with these rules */
     public void add(RuleFiles files, ClusterSettings settings, List<ServiceSpec> services) {
         var rules = new InstanceRules(files, settings);
@@ -60,6 +74,12 @@ public final class ServiceGaps {
         var toServer = to(services, settings.port());
         direct.add(settings.port());
         toServer.forEach(service -> direct.add(service.port()));
+        findAddressGaps(rules, services);
+        if (PoolerHba.hasRevocationList(settings.parameters())) {
+            rules.pooler.stream()
+                    .filter(line -> line.method().equals("cert"))
+                    .forEach(line -> note(REVOCATION, line.users(), toPooler));
+        }
         var users = RoleCatalog.declaredUsers(settings);
         var specs = RoleCatalog.specs(settings);
         var alike = new LinkedHashMap<Case, List<String>>();
@@ -93,6 +113,41 @@ public final class ServiceGaps {
                     .forEach(service -> bypassed(rules.self(), login, service, pooled.contains(service))
                             .forEach(network -> note(bypassSentence(network), roles, List.of(service))));
         });
+    }
+
+    /** HAProxy knows only addresses: no roles, and no names. */
+    private void findAddressGaps(InstanceRules rules, List<ServiceSpec> services) {
+        var derived = services.stream()
+                .filter(service -> admitted.isPresent() && service.allow().isEmpty())
+                .toList();
+        for (var line : rules.declared) {
+            if (line.isLocal()
+                    || line.method().equals(HbaLine.REJECT)
+                    || line.address().equals("samehost")) {
+                continue;
+            }
+            var address = line.address().replace("%", "%%");
+            var networks = AdmittedNetworks.networksOf(line).toList();
+            if (networks.isEmpty()) {
+                note(NO_NETWORK.replace("$ADDRESS", address), line.users(), derived);
+            } else if (!line.users().contains("all")
+                    && networks.stream().anyMatch(network -> isClosedToOthers(rules, network))) {
+                var isEverywhere = networks.stream().anyMatch(network -> network.endsWith("/0"));
+                note(OPENED.replace("$ADDRESS", isEverywhere ? "every address" : address), line.users(), derived);
+            }
+        }
+    }
+
+    /** Private networks are what a service is usually open to; {@link #bypassed} names the rules that restrict those. */
+    private static boolean isClosedToOthers(InstanceRules rules, String network) {
+        var client = Client.outside(Network.parse(network).orElseThrow().sample());
+        var isUsual = Stream.concat(PrivateNetworks.ALL.stream(), rules.members.keySet().stream())
+                .anyMatch(usual -> Network.parse(usual).orElseThrow().contains(client.address()));
+        return !isUsual
+                && rules.declared.stream()
+                        .noneMatch(line -> line.users().contains("all")
+                                && !line.method().equals(HbaLine.REJECT)
+                                && line.matches(client));
     }
 
     private static String bypassSentence(String network) {
@@ -167,7 +222,7 @@ public final class ServiceGaps {
     }
 
     /** The networks from which the rules keep that login out, and the service lets it in. */
-    private static List<String> bypassed(Client member, PooledLogin login, ServiceSpec service, boolean isPooled) {
+    private List<String> bypassed(Client member, PooledLogin login, ServiceSpec service, boolean isPooled) {
         var networks = new ArrayList<String>();
         for (var tls : WITH_AND_WITHOUT_TLS) {
             var method = login.directMethod(member, tls);
@@ -191,8 +246,7 @@ public final class ServiceGaps {
     }
 
     /** Tries a client from each network that one of those lines names, and from those that the service is open to. */
-    private static List<String> probe(
-            Client member, ServiceSpec service, List<HbaLine> lines, Predicate<Client> isKeptOut) {
+    private List<String> probe(Client member, ServiceSpec service, List<HbaLine> lines, Predicate<Client> isKeptOut) {
         var allowed = service.allow().orElse(PrivateNetworks.ALL.subList(0, 3));
         var networks = new LinkedHashSet<>(allowed.subList(0, Math.min(allowed.size(), MOST_PROBES / 2)));
         // The lines that restrict come first, in case there are too many to try all.
@@ -212,11 +266,12 @@ public final class ServiceGaps {
                 .toList();
     }
 
-    private static boolean isAllowed(ServiceSpec service, Client client) {
+    private boolean isAllowed(ServiceSpec service, Client client) {
         return service.allow()
                 .map(networks -> networks.stream()
                         .flatMap(network -> Network.parse(network).stream())
                         .anyMatch(network -> network.contains(client.address())))
+                .or(() -> admitted.map(networks -> networks.admits(client.address())))
                 .orElse(true);
     }
 

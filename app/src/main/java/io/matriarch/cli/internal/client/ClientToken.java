@@ -1,8 +1,10 @@
 package io.matriarch.cli.internal.client;
 
+import io.matriarch.access.AccountToken;
 import io.matriarch.access.TokenFile;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.config.Listen;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -10,8 +12,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The token that the CLI sends: from the environment, else from the user's file, else the packaged server's own. */
+/** The token that the CLI sends: from the environment, else from the user's file, else that of a server on this machine. */
 final class ClientToken {
 
     /** Below the user's configuration directory. */
@@ -32,14 +35,21 @@ final class ClientToken {
                         // An empty file is what a shell leaves while it redirects the output of token create.
                         .filter(file -> file.toFile().length() > 0)
                         .or(() -> Optional.of(packaged).filter(file -> isForThem(file, servers)))
+                        .or(() -> ofOwnServer(shell, servers))
                         .map(ClientToken::read));
     }
 
     private static Optional<Path> ownFile(Shell shell) {
-        return shell.variable("XDG_CONFIG_HOME")
-                .map(Path::of)
-                .or(() -> shell.variable("HOME").map(home -> Path.of(home, ".config")))
-                .map(directory -> directory.resolve(OWN_FILE));
+        return AccountToken.directory(shell::variable).map(directory -> directory.resolve("token"));
+    }
+
+    private static Optional<Path> ofOwnServer(Shell shell, List<URI> servers) {
+        var server = servers.getFirst();
+        return Stream.of(server.getPort(), 0)
+                .filter(_ -> servers.size() == 1 && Listen.isLoopback(server.getHost()))
+                .flatMap(port -> AccountToken.file(shell::variable, port).stream())
+                .filter(Files::isRegularFile)
+                .findFirst();
     }
 
     /** The server's own token never leaves the machine. */

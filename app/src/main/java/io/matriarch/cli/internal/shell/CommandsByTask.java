@@ -15,7 +15,7 @@ public final class CommandsByTask implements IHelpSectionRenderer {
             Map.entry("Create and remove clusters", "doctor prepare apply adopt release remove"),
             Map.entry("See how they are", "list services risk operations"),
             Map.entry("Change the primary", "switchover failover site pause resume"),
-            Map.entry("Maintain servers and hosts", "restart upgrade reinit host schedule abort"),
+            Map.entry("Maintain servers and hosts", "restart reconnect upgrade reinit host schedule abort"),
             Map.entry("Back up, restore and verify", "backup backups restore take-over drill branch check"),
             Map.entry("Look back", "events explain sla replay audit"),
             Map.entry("Control access", "token ca rotate"),

@@ -42,6 +42,19 @@ class ClientTokenTest {
     }
 
     @Test
+    void theTokenOfTheAccountsOwnServerGoesOnlyToItsPortOnLoopback(@TempDir Path home) throws IOException {
+        environment.put("HOME", home.toString());
+        var none = home.resolve("none");
+        Files.writeString(
+                Files.createDirectories(home.resolve(".config/matriarch")).resolve("server-7401.token"), "own\n");
+
+        assertThat(find("http://127.0.0.1:7401", none)).contains("own");
+        assertThat(find("http://localhost:7401", none)).contains("own");
+        assertThat(find("http://127.0.0.1:7402", none)).isEmpty();
+        assertThat(find("http://10.0.0.1:7401", none)).isEmpty();
+    }
+
+    @Test
     void thePackagedConfigurationRequiresTheTokenThatRootFinds() {
         var loaded =
                 (ConfigReading.Loaded) ConfigLoader.load(Path.of("../packaging/examples/matriarch.conf"), Map.of());

@@ -22,6 +22,7 @@ import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.drain.ClientsReport.Phase;
 import io.matriarch.protocol.internal.drain.DrainOrder;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.PoolerSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -109,8 +110,28 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
         return clients().isEmpty()
                 ? Duration.ZERO
                 : DrainOrder.LONGEST_WAIT
-                        .plus(setting(NamedSetting.SWITCHOVER_DRAIN))
+                        .plus(setting(NamedSetting.SWITCHOVER_DRAIN).multipliedBy(hasSessionPools() ? 2 : 1))
                         .plus(setting(NamedSetting.SWITCHOVER_PREWARM));
+    }
+
+    private boolean hasSessionPools() {
+        return context.state()
+                .settings()
+                .around()
+                .pooler()
+                .filter(PoolerSpec::hasSessionPools)
+                .isPresent();
+    }
+
+    /** For the plan; empty without session pools. */
+    Optional<String> endedSessions() {
+        var count = clients().flatMap(ClientsReport::connected).map(ClientsReport.Connected::sessions);
+        return Optional.of("session pooling: %s on %s, each after its open transaction; new connections are held"
+                        .formatted(
+                                count.map(n -> n == 1 ? "1 session ends" : n + " sessions end")
+                                        .orElse("the sessions end"),
+                                instance))
+                .filter(_ -> hasSessionPools());
     }
 
     /** Replaces the phase of {@code usual} while the operation prewarms or drains. */

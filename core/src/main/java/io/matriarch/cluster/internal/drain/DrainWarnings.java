@@ -49,6 +49,11 @@ public final class DrainWarnings {
         return new Drain(before, PLANNED, id).warning();
     }
 
+    /** How many pooled sessions a planned stop of that server ends; empty without session pools. */
+    public static Optional<String> endedSessions(DecisionContext before, InstanceId id) {
+        return new Drain(before, PLANNED, id).endedSessions();
+    }
+
     private static boolean stops(ClusterState before, ClusterEvent event, InstanceId id) {
         return switch (event) {
             case SwitchoverStarted _ -> before.isLedBy(id);

@@ -166,6 +166,7 @@ record DataEffects(Draft plan) {
                     "stop the cluster, run pg_upgrade, and start every member%s on the new version",
                     upgrade.fallback().map(" except %s"::formatted).orElse(""));
             plan.clients("PgBouncer holds its clients while the cluster is stopped, and other connections are closed");
+            plan.endSessionsOfPrimary();
             plan.harm(
                     Harm.Kind.STOPS_CLUSTER,
                     plan.state().name(),
@@ -208,6 +209,7 @@ record DataEffects(Draft plan) {
                 });
         if (request instanceof SiteRequest.Demote demote && !events.isEmpty()) {
             plan.clients("writes pause until the other site is promoted, and connections to the primary are closed");
+            plan.endSessionsOfPrimary();
             if (!demote.coordinated()) {
                 plan.harm(
                         Harm.Kind.STOPS_COMMITS,

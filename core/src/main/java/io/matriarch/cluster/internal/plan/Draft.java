@@ -2,6 +2,7 @@ package io.matriarch.cluster.internal.plan;
 
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.NeededStandbys;
+import io.matriarch.cluster.internal.drain.DrainWarnings;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
@@ -70,6 +71,17 @@ final class Draft {
 
     void clients(String format, Object... values) {
         clients.add(format.formatted(values));
+    }
+
+    /** The server of {@code id} is drained and stopped. */
+    void endSessions(InstanceId id) {
+        DrainWarnings.endedSessions(before, id)
+                .filter(line -> !clients.contains(line))
+                .ifPresent(clients::add);
+    }
+
+    void endSessionsOfPrimary() {
+        state().leader().map(Leadership::instance).ifPresent(this::endSessions);
     }
 
     void warn(String sentence) {

@@ -36,6 +36,7 @@ record MemberEffects(Draft plan) {
     private void switchoverClients() {
         plan.clients(
                 "writes pause for the switchover; PgBouncer holds its clients, and other connections to the primary are closed");
+        plan.endSessionsOfPrimary();
     }
 
     void restart(InstanceId id) {
@@ -203,6 +204,7 @@ record MemberEffects(Draft plan) {
 
     private void stop(InstanceId id, String until) {
         plan.clients("connections to %s are closed", id);
+        plan.endSessions(id);
         if (plan.state().isLedBy(id) && !plan.state().isStandby()) {
             plan.harm(Harm.Kind.STOPS_COMMITS, id, "%s is the primary, so nothing is written %s".formatted(id, until));
         } else if (NeededStandbys.isLast(plan.before, id)) {

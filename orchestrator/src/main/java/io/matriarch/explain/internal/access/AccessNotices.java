@@ -1,5 +1,6 @@
 package io.matriarch.explain.internal.access;
 
+import io.matriarch.agent.internal.access.AdmittedNetworks;
 import io.matriarch.agent.internal.access.LostAccess;
 import io.matriarch.agent.internal.access.PoolerHba;
 import io.matriarch.agent.internal.access.RoleCatalog;
@@ -155,7 +156,10 @@ public final class AccessNotices {
         }
         var services = Stream.concat(around.services().stream(), AtVirtualAddress.of(spec.settings()).stream())
                 .toList();
-        var gaps = new ServiceGaps();
+        var members = spec.instances().stream().map(Member::of).toList();
+        var gaps = new ServiceGaps(Optional.of(spec.settings())
+                .filter(AdmittedNetworks::areInForce)
+                .map(settings -> AccessRules.admitted(settings, members, Optional.empty())));
         for (var one : standings(spec.settings(), spec.instances())) {
             gaps.add(
                     one.files(),

@@ -26,6 +26,8 @@ import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.Inventory;
 import io.matriarch.inventory.InventoryError;
 import io.matriarch.inventory.PlanStep;
+import io.matriarch.inventory.internal.defaults.ChangedDefaults;
+import io.matriarch.inventory.internal.defaults.NewClusterNotes;
 import io.matriarch.inventory.internal.discard.ApplyDestructions;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.protocol.agent.DriftReport;
@@ -194,6 +196,7 @@ final class ApplyPlanning {
             case ApplyPlan.Outcome.Contradicted contradicted -> throw InventoryRequests.refused(contradicted.errors());
             case ApplyPlan.Outcome.Planned planned -> {
                 InventoryRequests.refuseAny(conflicts, inventory.file());
+                refuseHarm(inventory, views, current);
                 inventory
                         .clusters()
                         .forEach((name, cluster) -> checkEtcd(
@@ -223,12 +226,39 @@ final class ApplyPlanning {
                         unheeded,
                         drifts,
                         owners(inventory, current.values()),
-                        Stream.concat(withoutEtcd(inventory).stream(), untestedVersions(inventory, parameters))
+                        Stream.of(
+                                        withoutEtcd(inventory).stream(),
+                                        untestedVersions(inventory, parameters),
+                                        ofNewClusters(planned.plan()))
+                                .flatMap(notices -> notices)
                                 .toList(),
                         etcdPlan,
                         new TreeMap<>());
             }
         };
+    }
+
+    private static void refuseHarm(
+            Inventory inventory, List<ClusterView> views, Map<ClusterName, ClusterState> current) {
+        var errors = new ArrayList<InventoryError>();
+        inventory
+                .clusters()
+                .forEach((name, cluster) -> errors.addAll(PasswordRefusals.of(
+                        inventory.file(), cluster, current.getOrDefault(name, ClusterState.unknown(name)))));
+        for (var view : views) {
+            var state = view.state();
+            inventory
+                    .cluster(state.name())
+                    .ifPresent(cluster -> view.live().stream()
+                            .flatMap(live ->
+                                    ChangedDefaults.refusals(cluster, state, ClientCensus.of(cluster, state, live))
+                                            .stream())
+                            .forEach(rule -> errors.add(new InventoryError(
+                                    inventory.file(), state.name().value(), 0, "", rule))));
+        }
+        if (!errors.isEmpty()) {
+            throw InventoryRequests.refused(errors);
+        }
     }
 
     private static SortedMap<ClusterName, List<Destruction>> destructions(
@@ -310,6 +340,15 @@ final class ApplyPlanning {
                 .forEach((name, declared) ->
                         declared.spec().instances().forEach(instance -> owners.put(instance.address(), name)));
         return owners;
+    }
+
+    private static Stream<ApplyBody.Notice> ofNewClusters(ApplyPlan plan) {
+        return plan.steps().stream()
+                .filter(PlanStep.RegisterCluster.class::isInstance)
+                .map(PlanStep.RegisterCluster.class::cast)
+                .flatMap(step -> NewClusterNotes.of(step.spec().settings()).stream()
+                        .map(note -> new ApplyBody.Notice(
+                                "adjusted", step.cluster().value(), 0, step.cluster() + ": " + note)));
     }
 
     private static Stream<ApplyBody.Notice> untestedVersions(

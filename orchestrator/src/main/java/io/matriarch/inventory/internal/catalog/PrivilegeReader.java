@@ -5,6 +5,7 @@ import io.matriarch.inventory.internal.variable.Value;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.DefaultPrivilege;
 import io.matriarch.protocol.spec.DefaultPrivilege.Objects;
+import io.matriarch.protocol.spec.RoleSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,9 +33,10 @@ public final class PrivilegeReader {
         this.declared = declared;
     }
 
-    public List<DefaultPrivilege> read(Optional<Value> privileges) {
+    /** @param usesGroups whether the inventory asks for the groups {@code dbrole_*}, which mean nothing without their privileges */
+    public List<DefaultPrivilege> read(Optional<Value> privileges, boolean usesGroups) {
         if (privileges.isEmpty()) {
-            return ofTheDistribution();
+            return usesGroups ? ofTheDistribution() : List.of();
         }
         var read = new ArrayList<DefaultPrivilege>();
         for (var item : reader.list(privileges.get(), "pg_default_privileges must be a list of GRANT statements")) {
@@ -45,7 +47,12 @@ public final class PrivilegeReader {
         return read;
     }
 
-    /** What a cluster has that declares none: groups that read, write and define. */
+    /** Whether that role gets privileges from one of the groups. */
+    public static boolean isInGroup(RoleSpec role) {
+        return !role.superuser() && role.memberOf().stream().anyMatch(RoleReader.DEFAULT_ROLES::contains);
+    }
+
+    /** Of Pigsty's groups that read, write and define. */
     private static List<DefaultPrivilege> ofTheDistribution() {
         var privileges = new ArrayList<DefaultPrivilege>();
         for (var reading : List.of("dbrole_readonly", "dbrole_offline")) {

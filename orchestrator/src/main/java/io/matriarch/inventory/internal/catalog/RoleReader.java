@@ -268,7 +268,12 @@ public final class RoleReader {
                         at, "must be a plain-text password, not a hash, because the exporters log in with it");
             }
             if (password.get().value().startsWith("md5")) {
-                reader.findings().adjusted(at, "an MD5 hash works only with access rules that have auth: md5");
+                reader.findings()
+                        .adjusted(
+                                at,
+                                ("%s has an MD5 hash, which works only with access rules that have auth: md5, and through PgBouncer"
+                                                + " (ports 5433 and 5434) only with pg_pwd_enc: md5; declare its password instead, or connect to port 5436")
+                                        .formatted(name));
             }
         }
         return password.or(() -> reader.refuse(at, rule));

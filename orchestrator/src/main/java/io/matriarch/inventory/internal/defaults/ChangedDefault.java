@@ -29,4 +29,9 @@ public interface ChangedDefault {
     default Optional<String> harm(ClusterSettings settings, List<InstanceSpec> members) {
         return Optional.empty();
     }
+
+    /** The same for the clients that are connected now. */
+    default Optional<String> harmTo(ConnectedClients clients, ClusterSettings settings) {
+        return Optional.empty();
+    }
 }

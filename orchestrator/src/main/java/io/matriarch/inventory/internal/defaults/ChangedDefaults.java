@@ -11,10 +11,12 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.service.internal.PoolLimits;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,6 +30,31 @@ public final class ChangedDefaults {
 
     public static final List<ChangedDefault> ALL = List.of(
             DURABILITY,
+            new DefaultPooling(),
+            new DefaultSetting(
+                            NamedSetting.POOLER_QUEUES_SESSIONS,
+                            "false",
+                            "true",
+                            settings -> settings.around()
+                                    .pooler()
+                                    .filter(PoolerSpec::hasSessionPools)
+                                    .map(
+                                            _ ->
+                                                    "session pools take as many clients as the server does, and refuse a further one within seconds"),
+                            _ -> Optional.empty())
+                    .unless(DefaultPooling::excess),
+            new DefaultSetting(
+                            NamedSetting.SERVICES_FOLLOW_RULES,
+                            "true",
+                            "false",
+                            settings -> Optional.of(
+                                            "services without allow refuse the addresses that the access rules refuse for every role")
+                                    .filter(_ -> settings.around().balancer().isPresent()
+                                            && settings.around().services().stream()
+                                                    .anyMatch(service ->
+                                                            service.allow().isEmpty())),
+                            _ -> Optional.empty())
+                    .unless((clients, _) -> lockedOut(clients)),
             new DefaultSetting(
                     NamedSetting.DISK_FULL_READ_ONLY,
                     "true",
@@ -42,7 +69,8 @@ public final class ChangedDefaults {
                             .filter(PoolLimits::limitsAnyPool)
                             .map(_ -> "PgBouncer's pools together are kept below max_connections"),
                     settings -> PoolLimits.of(settings)
-                            .filter(limits -> limits.limitsAnyPool() && limits.hasSessionPools())
+                            .filter(limits ->
+                                    limits.limitsAnyPool() && limits.pooler().hasSessionPools())
                             .map(_ -> "fewer clients of its session pools may get a connection")),
             new DefaultSetting(
                     NamedSetting.REPLICA_MAX_LAG,
@@ -118,8 +146,19 @@ public final class ChangedDefaults {
 
     /** Why an existing cluster does not get a default unasked. */
     public static List<String> refusals(DeclaredCluster cluster, ClusterState state) {
+        return refusals(cluster, state, change -> change.harm(cluster.spec().settings(), members(cluster, state)));
+    }
+
+    /** The same for the clients that are connected now. */
+    public static List<String> refusals(DeclaredCluster cluster, ClusterState state, ConnectedClients clients) {
+        return refusals(
+                cluster, state, change -> change.harmTo(clients, cluster.spec().settings()));
+    }
+
+    private static List<String> refusals(
+            DeclaredCluster cluster, ClusterState state, Function<ChangedDefault, Optional<String>> harms) {
         return due(cluster, state)
-                .flatMap(change -> change.harm(cluster.spec().settings(), members(cluster, state)).stream()
+                .flatMap(change -> harms.apply(change).stream()
                         .map(harm -> "the default of %1$s has changed, and with it %2$s; declare %1$s either way; %3$s"
                                 .formatted(change.key(), harm, wayBack(change))))
                 .toList();
@@ -131,6 +170,14 @@ public final class ChangedDefaults {
                         && !isDeclared(change, cluster, state)
                         && !change.appliedTo(state.settings(), members(cluster, state))
                                 .equals(state.settings()));
+    }
+
+    private static Optional<String> lockedOut(ConnectedClients clients) {
+        return clients.isKnown()
+                ? clients.outsiders().stream()
+                        .reduce("%s, %s"::formatted)
+                        .map("the clients at %s are locked out, unless pg_hba_rules or allow admit them"::formatted)
+                : Optional.of("clients may be locked out (an agent has not listed them yet)");
     }
 
     private static boolean lacks(ChangedDefault change, ClusterSettings settings, List<InstanceSpec> members) {

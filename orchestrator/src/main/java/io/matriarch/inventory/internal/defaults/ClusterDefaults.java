@@ -147,6 +147,11 @@ public final class ClusterDefaults {
         }
         if (hasDefaults) {
             DefaultVariables.OF_MATRIARCH.forEach(variables::putIfAbsent);
+            // With the character classes of C, lower, ILIKE and text search know only ASCII. The sort order stays C.
+            if (text(primary, "pg_locale").isEmpty()
+                    && text(primary, "pg_encoding").orElse("UTF8").matches("(?i)UTF-?8|UNICODE")) {
+                variables.putIfAbsent(NamedSetting.LC_CTYPE.key(), derived(NamedSetting.LC_CTYPE.key(), "C.UTF-8"));
+            }
         }
         if (hasData) {
             OF_INITDB.forEach(setting -> variables.compute(

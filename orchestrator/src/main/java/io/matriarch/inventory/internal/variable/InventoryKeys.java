@@ -144,7 +144,11 @@ public final class InventoryKeys {
             ValueParsers::poolerPort,
             PoolerSpec.DEFAULT_PORT);
     public static final Scalar<PoolMode> POOL_MODE = declare(
-            key("pgbouncer_poolmode", CLUSTER, "transaction", "`session`, `transaction` or `statement`.")
+            key(
+                            "pgbouncer_poolmode",
+                            CLUSTER,
+                            "session",
+                            "`session`, `transaction` or `statement`; `transaction` with `pg_defaults: pigsty`.")
                     .shownAs(settings -> settings.around().pooler().map(pooler -> lower(pooler.mode()))),
             PoolFields::mode,
             PoolMode.TRANSACTION);
@@ -289,7 +293,11 @@ public final class InventoryKeys {
         declare(key("pg_default_roles", CLUSTER, "", "Roles that are created before `pg_users`."));
         declare(key("pg_databases", CLUSTER, "", "Databases.")
                 .comparedBy(settings -> withDrops(Farewell.Kind.DATABASE, settings.databases(), settings)));
-        declare(key("pg_default_privileges", CLUSTER, "", "Default privileges in declared databases.")
+        declare(key(
+                        "pg_default_privileges",
+                        CLUSTER,
+                        "",
+                        "Default privileges in declared databases. By default none, or Pigsty's if a user is in a group `dbrole_*` or `pg_defaults` is `pigsty`.")
                 .comparedBy(settings -> settings.inside().privileges()));
         declare(key("pg_default_schemas", CLUSTER, "", "Schemas in every declared database."));
         declare(key("pg_default_extensions", CLUSTER, "", "Extensions in every declared database."));

@@ -17,7 +17,6 @@ public final class RestLogin {
     static final String PASSWORD = "patroni_password";
 
     private static final String DEFAULT_USER = "postgres";
-    private static final Secret PIGSTY_DEFAULT = new Secret("Patroni.API");
 
     private final TypedReader reader;
 
@@ -69,11 +68,6 @@ public final class RestLogin {
                     .adjusted(
                             value,
                             "patroni_password is empty, a template, an unavailable secret or not text; patronictl cannot change this cluster");
-        } else if (password.get().equals(PIGSTY_DEFAULT)) {
-            reader.findings()
-                    .adjusted(
-                            value,
-                            "patroni_password is Pigsty's published default: anybody who reaches the REST port can restart, reinitialize and switch over");
         }
         return password;
     }

@@ -29,6 +29,9 @@ class AccessNoticesTest {
     private static final String USERS =
             "pg_users: [ { name: app, password: a, roles: [ dbrole_readwrite ] }, { name: clerk, password: c } ]";
     private static final String DENIED = "pg_hba_rules: [ { user: clerk, addr: world, auth: deny } ]";
+    private static final String OPENED_BY_PIGSTY =
+            "orders: the rule for dbuser_dba opens ports 5433, 5434, 5436, 5438 to every address for all roles, because"
+                    + " HAProxy's clients arrive from a member; declare allow for those services";
     private static final String LDAP = "host all +staff all ldap ldapserver=ldap ldapbasedn=o=x ldapbinddn=cn=reader";
 
     private static List<String> notices(ClusterState state, List<String> conditions, String... variables) {
@@ -48,9 +51,27 @@ class AccessNoticesTest {
     void saysNothingWhereAllPortsAgree() {
         assertThat(notices(USERS)).isEmpty();
         assertThat(notices(USERS, DENIED)).isEmpty();
-        assertThat(notices(USERS, "pg_defaults: pigsty")).isEmpty();
-        assertThat(notices(USERS, "pg_defaults: pigsty", "pg_hba_rules: [ { user: clerk, addr: local } ]"))
+    }
+
+    @Test
+    void namesARuleThatOpensTheServicesForAllRoles() {
+        assertThat(notices(USERS, "pg_defaults: pigsty")).containsExactly(OPENED_BY_PIGSTY);
+        assertThat(notices(
+                        USERS,
+                        "pg_defaults: pigsty",
+                        "haproxy_follow_rules: false",
+                        "pg_hba_rules: [ { user: clerk, addr: local } ]"))
                 .isEmpty();
+        assertThat(notices(USERS, "pg_hba_rules: [ { user: clerk, addr: 198.51.100.0/24 } ]"))
+                .singleElement()
+                .asString()
+                .contains("the rule for clerk opens ports 5433, 5434, 5436, 5438 to 198.51.100.0/24 for all roles");
+        assertThat(notices(USERS, "pg_hba_rules: [ { addr: 198.51.100.0/24 } ]"))
+                .isEmpty();
+        assertThat(notices(USERS, "pg_hba_rules: [ { rules: [ host all clerk samenet scram-sha-256 ] } ]"))
+                .singleElement()
+                .asString()
+                .contains("clerk cannot log in on ports 5433, 5434, 5436, 5438 from samenet");
     }
 
     @Test
@@ -58,11 +79,12 @@ class AccessNoticesTest {
         assertThat(notices(USERS, "pg_defaults: pigsty", "pg_hba_rules: [ { user: clerk, addr: intra } ]"))
                 .containsExactly(
                         "orders: clerk cannot log in on ports 5433, 5434, because no rule admits PgBouncer's own"
-                                + " connection; add one with addr: local, or connect to ports 5432, 5436, 5438");
+                                + " connection; add one with addr: local, or connect to ports 5432, 5436, 5438",
+                        OPENED_BY_PIGSTY);
         var onlyTls =
                 "pg_hba_rules: [ { user: clerk, addr: world, auth: ssl }, { user: clerk, addr: world, auth: deny } ]";
-        assertThat(notices(USERS, onlyTls)).isEmpty();
-        assertThat(notices(USERS, onlyTls, "pg_tls: false"))
+        assertThat(notices(USERS, onlyTls)).singleElement().asString().contains("the rule for clerk opens");
+        assertThat(notices(USERS, onlyTls, "pg_tls: false", "haproxy_follow_rules: false"))
                 .singleElement()
                 .asString()
                 .contains("clerk", "5433", "pgbouncer_sslmode: require");

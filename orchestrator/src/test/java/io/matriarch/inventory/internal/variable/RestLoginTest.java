@@ -18,7 +18,6 @@ class RestLoginTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             patroni_username: dba, patroni_password: s3cret         | dba:s3cret           |
-            patroni_password: Patroni.API                           | postgres:Patroni.API | published default
             patroni_username: dba                                   |                      | no effect without
             patroni_password: '{{ vault_patroni }}'                 |                      | a template
             patroni_password: !vault 'not decrypted'                |                      | an unavailable secret

@@ -314,7 +314,14 @@ final class DatabaseConvergence {
         var options = new StringBuilder();
         spec.owner().ifPresent(owner -> options.append(" OWNER ").append(Quoting.identifier(owner.value())));
         var collation = spec.more().collation().or(spec::locale);
-        var characterType = spec.more().characterType().or(spec::locale);
+        // A cluster's own character classes may be those of UTF-8, which no other encoding can have.
+        var characterType = spec.more()
+                .characterType()
+                .or(spec::locale)
+                .or(() -> spec.encoding()
+                        .filter(name -> spec.template().orElse("template0").equals("template0")
+                                && !plain(name).matches("utf8|unicode"))
+                        .map(_ -> collation.orElse("C")));
         // Only the pristine template takes another encoding or locale than its own.
         var template = spec.template()
                 .or(() -> Optional.of("template0")

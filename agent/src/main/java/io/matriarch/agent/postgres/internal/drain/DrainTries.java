@@ -14,10 +14,16 @@ import java.util.stream.Stream;
  *
  * <p>Each try stalls all pooled clients. So they get as much time between two tries as a try may take, and no try begins while a transaction
  * has already run for longer than that.
+ *
+ * <p>A session in session pooling cannot be held. So after the last try the sessions are closed, each when its open transaction has ended, and
+ * that may take as long as a try. Their clients connect again, and are held.
  */
 final class DrainTries {
 
     private static final int TRIES = 3;
+
+    /** For a transaction that was committing when its session was to be closed. */
+    private static final Duration COMMIT = Duration.ofMillis(100);
 
     /**
      * The clients at one moment.
@@ -38,7 +44,14 @@ final class DrainTries {
 
     private List<String> awaited = List.of();
 
-    DrainTries(Duration limit, boolean mayTerminate) {
+    private final boolean closesSessions;
+    private Optional<Duration> closingSince = Optional.empty();
+
+    /** The names of the transactions that the last try has given up on. */
+    private List<String> overdue = List.of();
+
+    DrainTries(Duration limit, boolean mayTerminate, boolean closesSessions) {
+        this.closesSessions = closesSessions;
         this.limit = limit;
         this.mayTerminate = mayTerminate;
     }
@@ -55,11 +68,25 @@ final class DrainTries {
         return awaited;
     }
 
+    /** Present while pooled sessions are to be closed, unless they have a transaction from before that time. */
+    Optional<Duration> closingSince() {
+        return closingSince;
+    }
+
     /** @param now from before the sample was taken */
     void advance(Sample sample, Duration now) {
         var isLate = now.compareTo(DrainOrder.LONGEST_WAIT) >= 0;
+        if (closingSince.isPresent()) {
+            whileClosing(sample, now.minus(closingSince.get()), now.minus(tryAt));
+            return;
+        }
         if (holds) {
             duringTry(sample, now, isLate);
+            if (closesSessions && holds && phase != Phase.DRAINING) {
+                closingSince = Optional.of(now);
+                overdue = awaited;
+                phase = Phase.DRAINING;
+            }
             return;
         }
         var old = asOldAs(sample, limit);
@@ -96,7 +123,19 @@ final class DrainTries {
         if (onlyOldAreLeft || held.compareTo(limit) >= 0) {
             phase = isLate || tries == TRIES ? Phase.OVERDUE : Phase.DRAINING;
             holds = phase == Phase.OVERDUE && mayTerminate;
-            tryAt = now.plus(limit);
+            tryAt = holds ? tryAt : now.plus(limit);
+        }
+    }
+
+    private void whileClosing(Sample sample, Duration closing, Duration held) {
+        var open = sample.open().orElse(List.of()).stream()
+                .filter(one -> one.local() && !one.isAsOldAs(held))
+                .filter(one -> one.isAsOldAs(closing) || closing.compareTo(COMMIT) < 0)
+                .toList();
+        awaited = Stream.concat(overdue.stream(), names(open).stream()).toList();
+        if (open.isEmpty() || closing.compareTo(limit) >= 0) {
+            phase = awaited.isEmpty() ? Phase.DRAINED : Phase.OVERDUE;
+            holds = awaited.isEmpty() || mayTerminate;
         }
     }
 

@@ -10,6 +10,7 @@ import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.drain.ClientsReport.Phase;
 import io.matriarch.protocol.internal.drain.DrainOrder;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.runtime.Deadline;
 import java.time.Duration;
 import java.util.List;
@@ -130,9 +131,20 @@ public final class DrainWorker {
 
     private void drain(Run run, Sql sql) throws InterruptedException {
         var tries = new DrainTries(
-                config.settings().value(NamedSetting.SWITCHOVER_DRAIN).orElseThrow(), run.order.mayTerminate());
+                config.settings().value(NamedSetting.SWITCHOVER_DRAIN).orElseThrow(),
+                run.order.mayTerminate(),
+                config.settings()
+                        .around()
+                        .pooler()
+                        .filter(PoolerSpec::hasSessionPools)
+                        .isPresent());
         var startNanos = waiting.ticker().nanos();
         while (isWanted(run) && tries.phase() == Phase.DRAINING) {
+            tries.closingSince()
+                    .map(since -> Duration.ofNanos(waiting.ticker().nanos() - startNanos)
+                            .minus(since))
+                    .ifPresent(
+                            age -> sql.ask(ANSWER, connection -> OpenTransaction.closeLocalSessions(connection, age)));
             var pooled = tries.holds() ? poolers.transactions().get() : OptionalInt.empty();
             var now = Duration.ofNanos(waiting.ticker().nanos() - startNanos);
             tries.advance(

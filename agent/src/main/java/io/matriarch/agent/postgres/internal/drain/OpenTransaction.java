@@ -38,6 +38,23 @@ public record OpenTransaction(String description, Duration age, boolean local) {
             FROM pg_stat_activity WHERE backend_type = 'client backend' AND $START IS NOT NULL AND %s
             ORDER BY $START""".formatted(DESCRIPTION, OF_CLIENT).replace("$START", START);
 
+    private static final String CLOSE = """
+            SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+            WHERE backend_type = 'client backend' AND client_addr IS NULL AND usesysid <> 'postgres'::regrole
+                AND coalesce($START > statement_timestamp() - ? * interval '1 ms', true)
+                AND lower(coalesce(wait_event, '')) NOT IN ('syncrep', 'walwrite', 'walsync')""".replace("$START", START);
+
+    /**
+     * Ends the sessions on the Unix socket that have no transaction of that age. A busy session is seldom seen idle, so a younger transaction is
+     * rolled back, unless it is committing. Its client would have got the same error a moment before.
+     */
+    static boolean closeLocalSessions(Connection connection, Duration age) throws SQLException {
+        try (var statement = connection.prepareStatement(CLOSE)) {
+            statement.setLong(1, age.toMillis());
+            return statement.execute();
+        }
+    }
+
     /** The oldest first. */
     static List<OpenTransaction> all(Connection connection) throws SQLException {
         var all = new ArrayList<OpenTransaction>();

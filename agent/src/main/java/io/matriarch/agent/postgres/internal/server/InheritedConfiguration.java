@@ -92,6 +92,11 @@ public record InheritedConfiguration(SortedMap<String, String> parameters, Strin
                 .collect(Collectors.joining());
     }
 
+    /** @param hbaFile where the adopted server has its rules */
+    public InheritedConfiguration withIncludedNames(Path hbaFile) throws IOException {
+        return new InheritedConfiguration(parameters, IncludedNames.inlined(hostBased, hbaFile), identities);
+    }
+
     /** For clones, and so without this host's addresses and paths. */
     public void copyInto(Path data, ServerFiles files) throws IOException {
         var directory = data.resolve(IN_DATA_DIRECTORY);

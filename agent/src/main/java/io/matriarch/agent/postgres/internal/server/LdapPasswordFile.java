@@ -17,6 +17,11 @@ public final class LdapPasswordFile {
 
     private LdapPasswordFile() {}
 
+    /** PostgreSQL looks for the file beside {@code hba_file}, which on an adopted server can be a link in another directory. */
+    public static String withFullPath(String hostBased, Path data) {
+        return hostBased.replace(" @" + NAME + "\n", " @\"%s\"\n".formatted(data.resolve(NAME)));
+    }
+
     /** To be called before pg_hba.conf is written. Returns whether PostgreSQL has to read the file again. */
     public static boolean write(Path data, ServerFiles files, ServerSettings settings) throws IOException {
         var file = data.resolve(NAME);

@@ -39,8 +39,8 @@ public record PoolerVersion(int major, int minor) {
 
     public Optional<String> advice() {
         return Optional.of(
-                        ("PgBouncer %d.%d cannot pool prepared statements, so JDBC clients fail with \"prepared statement already exists\":"
-                                        + " install PgBouncer 1.21 or newer, or add prepareThreshold=0 to their URL, or declare pgbouncer_poolmode: session")
+                        ("PgBouncer %d.%d cannot pool prepared statements, so in transaction pooling a driver can execute another client's statement of the same name:"
+                                        + " install PgBouncer 1.21 or newer, turn named statements off (prepareThreshold=0 in JDBC), or use session pooling")
                                 .formatted(major, minor))
                 .filter(_ -> !tracksPreparedStatements());
     }

@@ -48,7 +48,7 @@ class DrainTriesTest {
 
     @Test
     void aServerOrPoolerThatDoesNotAnswerIsNotDrained() {
-        var tries = new DrainTries(Duration.ofSeconds(5), true);
+        var tries = new DrainTries(Duration.ofSeconds(5), true, false);
         for (var second = 0; second < 3; second++) {
             tries.advance(new DrainTries.Sample(Optional.empty(), OptionalInt.of(0)), Duration.ofSeconds(second));
             tries.advance(
@@ -58,9 +58,42 @@ class DrainTriesTest {
         assertThat(tries.phase()).isEqualTo(Phase.DRAINING);
     }
 
-    /** One character a second, which is # while clients are held. */
+    @Test
+    void aSessionIsClosedAfterTheTransactionThatItBeganDuringTheTry() {
+        assertThat(withSessions(true, new Span(-1, 2, true), new Span(1, 5, true)))
+                .isEqualTo("##xxxx DRAINED []");
+    }
+
+    @Test
+    void aSessionThatStaysBusyIsNamed() {
+        Span[] spans = {new Span(-1, 2, true), new Span(1, 99, true)};
+
+        assertThat(withSessions(true, spans)).isEqualTo("##xxxxxx OVERDUE [from 1]");
+        assertThat(withSessions(false, spans)).isEqualTo("##xxxxx. OVERDUE [from 1]");
+    }
+
+    @Test
+    void noSessionIsClosedBeforeTheLastTry() {
+        assertThat(withSessions(true, new Span(0, 12, true))).isEqualTo("#####.......#xx DRAINED []");
+        assertThat(withSessions(false, new Span(-60, 99, true))).isEqualTo(".".repeat(31) + " OVERDUE [from -60]");
+    }
+
+    @Test
+    void sessionsEndTheirTransactionsBesideOneThatIsGivenUp() {
+        assertThat(withSessions(true, new Span(-60, 99, true), new Span(31, 34, true)))
+                .isEqualTo(".".repeat(30) + "#xxxx OVERDUE [from -60]");
+    }
+
     private static String run(boolean mayTerminate, Span... spans) {
-        var tries = new DrainTries(Duration.ofSeconds(5), mayTerminate);
+        return run(new DrainTries(Duration.ofSeconds(5), mayTerminate, false), false, spans);
+    }
+
+    private static String withSessions(boolean mayTerminate, Span... spans) {
+        return run(new DrainTries(Duration.ofSeconds(5), mayTerminate, true), true, spans);
+    }
+
+    /** One character a second: # while clients are held, and x while sessions are closed too. */
+    private static String run(DrainTries tries, boolean inSessions, Span... spans) {
         var held = new StringBuilder();
         while (tries.phase() == Phase.DRAINING && held.length() < 60) {
             var now = held.length();
@@ -69,9 +102,11 @@ class DrainTriesTest {
                     .map(span -> new OpenTransaction(
                             "from " + span.from(), Duration.ofSeconds(now - span.from()), span.pooled()))
                     .toList();
-            var pooled = (int) open.stream().filter(OpenTransaction::local).count();
+            var pooled = inSessions
+                    ? 0
+                    : (int) open.stream().filter(OpenTransaction::local).count();
             tries.advance(new DrainTries.Sample(Optional.of(open), OptionalInt.of(pooled)), Duration.ofSeconds(now));
-            held.append(tries.holds() ? '#' : '.');
+            held.append(!tries.holds() ? '.' : tries.closingSince().isPresent() ? 'x' : '#');
         }
         return "%s %s %s".formatted(held, tries.phase(), tries.awaited());
     }

@@ -293,6 +293,7 @@ public final class ReplayIsLiveState implements Checker {
                     ToAgent.ChangeCatalog _,
                     ToAgent.Drain _,
                     ToAgent.ReadCatalog _,
+                    ToAgent.Reconnect _,
                     ToAgent.Jobs _,
                     ToAgent.Retire _ -> Optional.<String>empty();
             case ToAgent.Consider(var appeal) ->

@@ -1,0 +1,53 @@
+package io.matriarch.cli.internal.pooler;
+
+import io.matriarch.cli.internal.client.ClientCommand;
+import io.matriarch.cli.internal.client.Paths;
+import io.matriarch.cli.internal.client.ServerClient;
+import io.matriarch.cli.internal.shell.ExitCode;
+import io.matriarch.cli.internal.shell.OutputOption;
+import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.http.internal.pooler.ReconnectionBody;
+import io.matriarch.http.wire.NoBody;
+import io.matriarch.protocol.id.ClusterName;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "reconnect",
+        description = "Renew the server connections of PgBouncer's transaction pools, without an error for any client.",
+        footer = {
+            "",
+            "Examples:",
+            "  matriarch reconnect pg-test    # after a migration, or ALTER ROLE ... SET",
+            "",
+            "A connection is closed when its transaction has ended. A client in session pooling keeps its own."
+        })
+public final class ReconnectCommand extends ClientCommand {
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private ClusterName cluster;
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    public ReconnectCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(ServerClient server) {
+        var members = server.post(Paths.cluster(cluster) + "/reconnect", new NoBody(), ReconnectionBody[].class);
+        output.show(shell(), members, () -> {
+            if (members.length == 0) {
+                shell().say(cluster + " has no PgBouncer");
+            }
+            for (var member : members) {
+                shell().say(member.instance() + ": "
+                        + member.problem().map(why -> "not confirmed: " + why).orElse("pools renewed"));
+            }
+        });
+        return Stream.of(members).allMatch(ReconnectionBody::renewed) ? ExitCode.DONE : ExitCode.FAILED;
+    }
+}

@@ -1,0 +1,24 @@
+package io.matriarch.access;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Where a server without a configured token keeps its own, so that the command line of the same account finds it. */
+public final class AccountToken {
+    private AccountToken() {}
+
+    /** Empty if the environment names no home. */
+    public static Optional<Path> directory(Function<String, Optional<String>> environment) {
+        return environment
+                .apply("XDG_CONFIG_HOME")
+                .map(Path::of)
+                .or(() -> environment.apply("HOME").map(home -> Path.of(home, ".config")))
+                .map(directory -> directory.resolve("matriarch"));
+    }
+
+    /** @param port as configured, so 0 for a server that picks a free one */
+    public static Optional<Path> file(Function<String, Optional<String>> environment, int port) {
+        return directory(environment).map(directory -> directory.resolve("server-%d.token".formatted(port)));
+    }
+}

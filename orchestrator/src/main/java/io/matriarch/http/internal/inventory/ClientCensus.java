@@ -1,0 +1,41 @@
+package io.matriarch.http.internal.inventory;
+
+import io.matriarch.agent.postgres.AccessRules;
+import io.matriarch.cluster.LiveInputs;
+import io.matriarch.inventory.DeclaredCluster;
+import io.matriarch.inventory.internal.defaults.ChangedDefaults;
+import io.matriarch.inventory.internal.defaults.ConnectedClients;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.drain.ClientsReport.Connected;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Adds up what the agents of a cluster report of their sidecars' clients. */
+final class ClientCensus {
+    private ClientCensus() {}
+
+    static ConnectedClients of(DeclaredCluster declared, ClusterState state, LiveInputs live) {
+        var reports = live.clients().orElseGet(TreeMap::new);
+        var members = new TreeMap<InstanceId, Connected>();
+        reports.forEach((id, report) -> report.connected().ifPresent(connected -> members.put(id, connected)));
+        // A client that one pooler passes to another can count twice.
+        var ofPrimary = members.values().stream().mapToInt(Connected::toPrimary).sum();
+        var most = members.entrySet().stream()
+                .mapToInt(member -> member.getValue().toMember() + (state.isLedBy(member.getKey()) ? ofPrimary : 0))
+                .reduce(ofPrimary, Math::max);
+        var outsiders = members.values().stream()
+                .flatMap(member -> member.outsiders().stream())
+                .distinct()
+                .filter(address -> !isAdmitted(declared, state, address));
+        return new ConnectedClients(members.size() == reports.size(), most, outsiders.toList());
+    }
+
+    private static boolean isAdmitted(DeclaredCluster declared, ClusterState state, String address) {
+        var members = ChangedDefaults.members(declared, state).stream().map(Member::of);
+        return AccessRules.admitted(declared.spec().settings(), members.toList(), Optional.empty())
+                .admits(InetAddress.ofLiteral(address));
+    }
+}

@@ -1,0 +1,59 @@
+package io.matriarch.http.internal.pooler;
+
+import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Bodies;
+import io.matriarch.http.internal.route.Bounded;
+import io.matriarch.http.internal.route.Call;
+import io.matriarch.http.internal.route.Contract;
+import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.Reply;
+import io.matriarch.http.internal.route.Route;
+import io.matriarch.http.wire.NoBody;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.id.InstanceId;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Has the poolers of all members renew their server connections. That changes no state and ends no session, so it is no event. */
+public final class ReconnectResource {
+    private static final int MEMBERS_AT_ONCE = 16;
+
+    private final ClusterGateway gateway;
+
+    public ReconnectResource(ClusterGateway gateway) {
+        this.gateway = gateway;
+    }
+
+    public List<Route> routes() {
+        return List.of(Route.post("/v1/clusters/{name}/reconnect", this::reconnect)
+                .requiring(ApiRole.OPERATOR)
+                .as(Contract.of("Renew PgBouncer's server connections, each when its client gives it back.")
+                        .returning(Reply.list(
+                                ReconnectionBody.class, "One entry for each member; none without PgBouncer."))));
+    }
+
+    private CompletionStage<HttpResponse> reconnect(Call call) {
+        var cluster = call.allowing().cluster();
+        Bodies.read(call, NoBody.class);
+        return gateway.view(cluster)
+                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)))
+                .thenCompose(view -> Bounded.map(withPoolers(view), MEMBERS_AT_ONCE, this::reconnect))
+                .thenApply(members -> Answers.json(200, members));
+    }
+
+    private static List<InstanceId> withPoolers(ClusterView view) {
+        var state = view.state();
+        return state.instances().keySet().stream()
+                .filter(id -> state.settingsOf(id).around().pooler().isPresent())
+                .toList();
+    }
+
+    private CompletionStage<ReconnectionBody> reconnect(InstanceId member) {
+        return gateway.reconnect(member)
+                .thenApply(answer ->
+                        new ReconnectionBody(member.value(), answer.problem().isEmpty(), answer.problem()));
+    }
+}

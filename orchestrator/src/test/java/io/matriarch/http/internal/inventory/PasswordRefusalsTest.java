@@ -1,0 +1,51 @@
+package io.matriarch.http.internal.inventory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.internal.server.ScramVerifier;
+import io.matriarch.inventory.Inventories;
+import io.matriarch.inventory.InventoryError;
+import io.matriarch.protocol.cluster.ClusterState;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PasswordRefusalsTest {
+    private static List<String> refused(String... variables) {
+        var cluster = Inventories.orders(variables);
+        return PasswordRefusals.of(
+                        "i.yml", cluster, ClusterState.unknown(cluster.spec().name()))
+                .stream()
+                .map(InventoryError::path)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            pg_admin_password: DBUser.DBA                          | pg_admin_password
+            pg_monitor_password: DBUser.Monitor                    | pg_monitor_password
+            pg_replication_password: DBUser.Replicator             | pg_replication_password
+            pg_dbsu_password: DBUser.DBA                           | pg_dbsu_password
+            patroni_password: Patroni.API                          | patroni_password
+            pg_users: [ { name: view, password: DBUser.Viewer } ]  | pg_users[view].password
+            """)
+    void namesTheKeyOfAPublishedPassword(String variable, String key) {
+        assertThat(refused(variable)).containsExactly("orders." + key);
+    }
+
+    @Test
+    void knowsOneByItsHash() {
+        var verifier = ScramVerifier.of("DBUser.Meta");
+
+        assertThat(refused("pg_users: [ { name: dbuser_meta, password: '%s' } ]".formatted(verifier)))
+                .hasSize(1);
+    }
+
+    @Test
+    void takesOthersAndThoseOfAnUpstream() {
+        assertThat(refused("pg_admin_password: DBUser.DBA2")).isEmpty();
+        assertThat(refused("pg_replication_password: DBUser.Replicator", "pg_upstream: 10.9.9.9"))
+                .isEmpty();
+    }
+}
