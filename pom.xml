@@ -84,6 +84,7 @@
     <servlet.version>6.0.0</servlet.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <spring-security.version>7.2.0</spring-security.version>
     <sshj.version>0.41.2</sshj.version>
     <typesafe.config.version>1.4.10</typesafe.config.version>
 
@@ -360,6 +361,19 @@
         <groupId>com.zaxxer</groupId>
         <artifactId>HikariCP</artifactId>
         <version>${hikari.version}</version>
+      </dependency>
+
+      <!-- Only for its class BCrypt, which needs no other library. -->
+      <dependency>
+        <groupId>org.springframework.security</groupId>
+        <artifactId>spring-security-crypto</artifactId>
+        <version>${spring-security.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
 
       <!-- Databases -->

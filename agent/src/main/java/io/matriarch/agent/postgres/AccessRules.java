@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.internal.access.AcceptedRules;
 import io.matriarch.agent.internal.access.AdmittedNetworks;
 import io.matriarch.agent.internal.access.RuleFiles;
 import io.matriarch.agent.postgres.internal.server.Configuration;
@@ -149,7 +150,18 @@ public record AccessRules(
      */
     public static RuleFiles files(
             ClusterSettings cluster, List<Member> members, Member self, boolean primary, Optional<String> inherited) {
-        var rules = of(cluster, self.address(), members, Standing.of(self, primary), "", List.of());
+        return files(cluster, members, self, primary, inherited, AcceptedRules.UNKNOWN);
+    }
+
+    private static RuleFiles files(
+            ClusterSettings cluster,
+            List<Member> members,
+            Member self,
+            boolean primary,
+            Optional<String> inherited,
+            AcceptedRules known) {
+        var rules = of(cluster, self.address(), members, Standing.of(self, primary), "", List.of())
+                .inForce(known);
         var ofPooler = cluster.around().pooler().flatMap(PoolerSpec::access).orElse(AccessSpec.NONE);
         return new RuleFiles(
                 inherited.map(text -> rules.hostBased(text, true)).orElseGet(rules::hostBased),
@@ -159,7 +171,8 @@ public record AccessRules(
     }
 
     /** What any member admits, as the primary or as a standby. */
-    public static AdmittedNetworks admitted(ClusterSettings cluster, List<Member> members, Optional<String> inherited) {
+    public static AdmittedNetworks admitted(
+            ClusterSettings cluster, List<Member> members, Optional<String> inherited, AcceptedRules known) {
         var instances = members.stream()
                 .collect(Collectors.toMap(
                         member -> Standing.of(member, false),
@@ -168,18 +181,19 @@ public record AccessRules(
                         LinkedHashMap::new))
                 .values()
                 .stream()
-                .flatMap(member ->
-                        Stream.of(true, false).map(primary -> files(cluster, members, member, primary, inherited)));
+                .flatMap(member -> Stream.of(true, false)
+                        .map(primary -> files(cluster, members, member, primary, inherited, known)));
         var otherSite = SitePair.of(cluster).stream().flatMap(pair -> pair.hosts().stream());
         return AdmittedNetworks.of(
                 instances.toList(), otherSite.map(AccessRules::single).toList());
     }
 
     /** Those of an agent's own instance. */
-    public static RuleFiles files(AgentConfig config, boolean primary, Optional<String> inherited) {
+    public static RuleFiles files(
+            AgentConfig config, boolean primary, Optional<String> inherited, AcceptedRules known) {
         var self = Member.of(config.instance(), config.members())
                 .orElseGet(() -> new Member(config.instance(), config.address()));
-        return files(config.settings(), config.members(), self, primary, inherited);
+        return files(config.settings(), config.members(), self, primary, inherited, known);
     }
 
     private static String passwordMethod(ClusterSettings cluster) {
@@ -220,8 +234,14 @@ public record AccessRules(
                 .toList();
     }
 
-    /** The same with other rules of the cluster's own. */
-    AccessRules withDeclared(AccessSpec other) {
+    /** The same, unless PostgreSQL has rejected these. */
+    AccessRules inForce(AcceptedRules known) {
+        return known.rejected().equals(Optional.of(declared))
+                ? known.accepted().map(this::withDeclared).orElseGet(this::closed)
+                : this;
+    }
+
+    private AccessRules withDeclared(AccessSpec other) {
         return new AccessRules(own, members, osUser, replicator, other, standing, encrypted, others);
     }
 

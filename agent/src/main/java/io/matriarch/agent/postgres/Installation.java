@@ -269,7 +269,7 @@ final class Installation {
         }
         parameters.holds(List.copyOf(configuration.held(role).keySet()));
         LdapPasswordFile.write(home.data(), files, settings);
-        files.configure(access(), hostBased(unlessRejected(rules), settings));
+        files.configure(access(), hostBased(rules.inForce(AcceptedRules.of(home)), settings));
         files.configure(
                 home.data().resolve("pg_ident.conf"),
                 rules.identities(OsAccount.ofThisProcess().name())
@@ -340,7 +340,7 @@ final class Installation {
         var rules = AccessRules.of(settings, account.name(), !isStandby());
         AcceptedRules.of(home).after(rules.declared(), isAccepted).store(home, files);
         if (!isAccepted) {
-            files.write(access(), hostBased(unlessRejected(rules), settings));
+            files.write(access(), hostBased(rules.inForce(AcceptedRules.of(home)), settings));
         }
     }
 
@@ -348,13 +348,6 @@ final class Installation {
     synchronized boolean hasDeclaredAccess(ServerSettings settings) throws IOException {
         return Files.readString(access())
                 .equals(hostBased(AccessRules.of(settings, account.name(), !isStandby()), settings));
-    }
-
-    private AccessRules unlessRejected(AccessRules rules) {
-        var known = AcceptedRules.of(home);
-        return known.rejected().equals(Optional.of(rules.declared()))
-                ? known.accepted().map(rules::withDeclared).orElseGet(rules::closed)
-                : rules;
     }
 
     /** For rules that were accepted once and are no longer, as after the loss of a file that they include. */

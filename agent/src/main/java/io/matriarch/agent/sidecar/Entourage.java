@@ -36,7 +36,10 @@ public final class Entourage {
             Situation situation, boolean quietFilter, List<String> collectors, AdmittedNetworks admitted) {
         return Stream.of(
                         Haproxy.of(situation, quietFilter, admitted),
-                        PostgresExporter.of(situation, collectors),
+                        PostgresExporter.of(situation, collectors)
+                                .map(exporter -> ExporterProxy.isNeeded(situation.config(), collectors)
+                                        ? ExporterProxy.hidden(exporter, situation.config())
+                                        : exporter),
                         PostgresExporter.ofPooler(situation),
                         BackupServer.of(situation))
                 .flatMap(Optional::stream)

@@ -58,6 +58,7 @@ final class Pgbouncer {
 
     private static final PoolerVersion OLDEST = new PoolerVersion(1, 18);
     private static final int MAX_PEER_ID = 16_383;
+    private static final int INHERITED = -1;
     /** Who belongs to one of these may see the statistics of PostgreSQL, and so those of its pooler. */
     private static final List<RoleName> WATCHERS = List.of(new RoleName("pg_monitor"), new RoleName("dbrole_admin"));
 
@@ -225,8 +226,9 @@ final class Pgbouncer {
         lines.add(DATABASES);
         connection.ifPresent(way -> limits.databases().forEach(database -> lines.add(line(hop.limits(database), way))));
         lines.add("[users]");
+        // A reload resets the mode and the limit of a user only if it finds a line for it.
         limits.users().stream()
-                .filter(user -> user.mode().isPresent() || user.most().isPresent())
+                .filter(user -> PoolerSpec.canBeNamed(user.name().value()))
                 .forEach(user -> lines.add(line(hop.limits(user))));
         lines.add("[pgbouncer]");
         settings.forEach((name, value) -> lines.add(name + " = " + value));
@@ -271,7 +273,7 @@ final class Pgbouncer {
                 .formatted(
                         user.name(),
                         option("pool_mode", user.mode().map(Pgbouncer::word)),
-                        option("max_user_connections", user.most()));
+                        option("max_user_connections", user.most().or(() -> Optional.of(INHERITED))));
     }
 
     private static String option(String name, Optional<?> value) {

@@ -53,17 +53,18 @@ record PoolerReload(Sidecar wanted, List<SortedMap<String, String>> loaded) {
     }
 
     /**
-     * Whether the reload changes the mode of any of these rows of {@code SHOW POOLS}. Its server connections then have to be renewed, because
+     * Those rows of {@code SHOW POOLS} whose mode the reload changes. Their server connections then have to be renewed, because
      * they hold the state of other clients.
      */
-    boolean changesMode(List<SortedMap<String, String>> pools) {
+    List<SortedMap<String, String>> changingMode(List<SortedMap<String, String>> pools) {
         var configured = configured();
         return pools.stream()
                 .filter(pool -> configured.contains(pool.get("database")))
-                .anyMatch(pool -> !modeIn(Pattern.quote(pool.getOrDefault("user", "")) + " = pool_mode=")
+                .filter(pool -> !modeIn(Pattern.quote(pool.getOrDefault("user", "")) + " = pool_mode=")
                         .or(() -> modeIn(Pattern.quote(pool.getOrDefault("database", "")) + " = host=.* pool_mode="))
                         .or(() -> modeIn("pool_mode = "))
-                        .equals(Optional.ofNullable(pool.get("pool_mode"))));
+                        .equals(Optional.ofNullable(pool.get("pool_mode"))))
+                .toList();
     }
 
     private Optional<String> modeIn(String startOfLine) {

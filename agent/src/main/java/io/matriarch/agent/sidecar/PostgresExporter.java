@@ -30,10 +30,10 @@ import java.util.stream.Stream;
 final class PostgresExporter {
 
     /** Both programs run under this name, so that one has released the port before the other starts. */
-    private static final String NAME = "postgres-exporter";
+    static final String NAME = "postgres-exporter";
 
     static final String PROGRAM = "prometheus-postgres-exporter";
-    private static final String PASSWORD_FILE = "password";
+    static final String PASSWORD_FILE = "password";
     private static final String URL_FILE = "url";
     private static final String QUERIES_FILE = "queries.yml";
 
@@ -181,7 +181,7 @@ final class PostgresExporter {
                 List.of());
     }
 
-    private static String listenFlag(AgentConfig config, int port) {
+    static String listenFlag(AgentConfig config, int port) {
         return "--web.listen-address=%s:%d".formatted(config.address().inUrl(), port);
     }
 

@@ -110,11 +110,13 @@ public record Sidecar(
 
     /** Tells one configuration from another; nothing of it can be read from that. */
     String fingerprint() {
+        return digest(command.toString() + files);
+    }
+
+    static String digest(String text) {
         try {
             var digest = MessageDigest.getInstance("SHA-256");
-            digest.update(command.toString().getBytes(StandardCharsets.UTF_8));
-            digest.update(files.toString().getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest.digest());
+            return HexFormat.of().formatHex(digest.digest(text.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException(impossible);
         }

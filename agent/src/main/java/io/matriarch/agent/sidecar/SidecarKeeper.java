@@ -140,6 +140,7 @@ public final class SidecarKeeper implements AutoCloseable {
                     pooler.filter(PoolerVersion::showsState).isPresent(),
                     new LostClients(directory, waiting, this::suspect));
             threads.add(Thread.ofVirtual().name("service probe").start(() -> probe.run(this::current, troubles)));
+            threads.add(Thread.ofVirtual().name("exporter proxy").start(this::proxyExporter));
             threads.add(Thread.ofVirtual().name("client watch").start(clients::run));
             threads.add(Thread.ofVirtual()
                     .name("cancel relay")
@@ -226,6 +227,23 @@ public final class SidecarKeeper implements AutoCloseable {
         }
     }
 
+    private void proxyExporter() {
+        try (var proxy = new ExporterProxy(this::runningExporter)) {
+            while (true) {
+                var config = current().config();
+                var problem = proxy.consider(config, ExporterProxy.isNeeded(config, collectors));
+                troubles.tell(Condition.Code.MONITORING, "the metrics port of PostgreSQL", problem);
+                waiting.pause().pause(Upkeep.BETWEEN_PROBES);
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized Optional<Sidecar> runningExporter() {
+        return Optional.ofNullable(workers.get(PostgresExporter.NAME)).flatMap(SidecarWorker::taken);
+    }
+
     private synchronized void useCollectors(List<String> found) {
         if (!found.equals(collectors) && !Thread.currentThread().isInterrupted()) {
             collectors = found;
@@ -284,7 +302,8 @@ public final class SidecarKeeper implements AutoCloseable {
             try {
                 if (sidecar.reload() instanceof Reload.Console console) {
                     new PoolerConsole(directory.resolve(sidecar.name()).resolve(console.socket()), waiting)
-                            .tell(List.of(PoolerConsole.RECONNECT));
+                            // A change of mode may have left it on, and it would end idle sessions.
+                            .tell(List.of("SET server_fast_close = '0'", PoolerConsole.RECONNECT));
                 }
             } catch (IOException failure) {
                 problems.add("%s has not confirmed RECONNECT: %s".formatted(sidecar.name(), failure.getMessage()));

@@ -362,11 +362,16 @@ final class SidecarProcess {
             var before = console.askAll(List.of("SHOW DATABASES", "SHOW POOLS"));
             var reload = new PoolerReload(sidecar, before.getFirst());
             commands.addAll(reload.commands());
-            if (reload.changesMode(before.getLast())) {
-                // Otherwise a client could keep a used connection for its session.
+            var changesMode = !reload.changingMode(before.getLast()).isEmpty();
+            if (changesMode) {
                 console.tell(List.of(holds ? Pgbouncer.HOLD : "PAUSE"));
                 commands.add(PoolerConsole.RECONNECT);
             }
+            // A client whose transaction outlasts the pause would keep a used connection for its session.
+            var keepsUsedOnes = changesMode
+                    && reload.changingMode(console.ask("SHOW POOLS")).stream()
+                            .anyMatch(pool ->
+                                    !SessionQueue.isOfSessions(pool) && SessionQueue.number(pool, "sv_active") > 0);
             var logged = Files.exists(log()) ? Files.size(log()) : 0;
             console.tell(commands);
             var loaded = new PoolerReadBack(Files.readString(home.resolve(Pgbouncer.CONFIGURATION)));
@@ -376,6 +381,9 @@ final class SidecarProcess {
             notApplied = loaded.differences(answers.getLast())
                     .or(() -> PoolerReadBack.failureIn(said(logged)))
                     .map(what -> "%s has not applied %s".formatted(name, what));
+            if (keepsUsedOnes) {
+                console.tell(List.of("SET server_fast_close = '1'"));
+            }
             if (!holds) {
                 console.tell(sidecar.orders());
             }

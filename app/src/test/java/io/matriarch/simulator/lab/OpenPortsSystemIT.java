@@ -3,12 +3,8 @@ package io.matriarch.simulator.lab;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URLEncoder;
 import java.util.List;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -53,7 +49,7 @@ final class OpenPortsSystemIT {
 
         assertThat(everything()).contains("shared_buffers", "/decider").doesNotContain(PLANTED);
         statisticsChangeNothing();
-        theExporterAsksNoOtherServer();
+        theExporterProbesForNobody();
 
         lab.orchestrator().kill();
         lab.crash(1);
@@ -85,30 +81,15 @@ final class OpenPortsSystemIT {
         assertThat(get(1, "9101/;csv")).contains("pg-shop-primary,pg-shop-1").doesNotContain("MAINT");
     }
 
-    /** The other server is the test's own, and asks for the password in clear. */
-    private void theExporterAsksNoOtherServer() throws Exception {
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor();
-                var server = new ServerSocket(0, 1, InetAddress.ofLiteral(net.addressOfClients()))) {
-            server.setSoTimeout(5_000);
-            var heard = threads.submit(() -> askForPassword(server));
-            var target = "postgresql://dbuser_monitor@%s:%d/postgres?sslmode=disable"
-                    .formatted(net.addressOfClients(), server.getLocalPort());
+    /** The target is the host's own server, where the exporter's account is the superuser. */
+    private void theExporterProbesForNobody() {
+        var target = URLEncoder.encode(
+                "postgresql://postgres@/postgres?sslmode=disable&host="
+                        + site.home(1).resolve("sockets"),
+                UTF_8);
 
-            get(1, "9630/probe?target=" + URLEncoder.encode(target, UTF_8));
-
-            assertThat(heard.get()).contains("dbuser_monitor").doesNotContain(PLANTED);
-        }
-    }
-
-    private static String askForPassword(ServerSocket server) throws IOException {
-        try (var client = server.accept()) {
-            client.setSoTimeout(2_000);
-            var buffer = new byte[1024];
-            var startup = new String(buffer, 0, client.getInputStream().read(buffer), UTF_8);
-            client.getOutputStream().write(new byte[] {'R', 0, 0, 0, 8, 0, 0, 0, 3});
-            return startup
-                    + new String(buffer, 0, Math.max(0, client.getInputStream().read(buffer)), UTF_8);
-        }
+        assertThat(get(1, "9630/probe?target=" + target)).isEmpty();
+        assertThat(get(1, "19630/probe?target=" + target)).startsWith("Unauthorized");
     }
 
     /** From the host itself. */

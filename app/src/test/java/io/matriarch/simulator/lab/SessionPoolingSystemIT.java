@@ -61,6 +61,7 @@ final class SessionPoolingSystemIT {
 
         reconnectRenewsTransactionPools();
         theDefaultComesWithTheNextApply();
+        aUsersOwnModeComesAndGoes();
         frameworksWorkThroughASwitchover();
         aSwitchoverWaitsForOpenTransactions();
         asManyClientsFitAsOnTheServer();
@@ -121,6 +122,34 @@ final class SessionPoolingSystemIT {
             site.run("reconnect", site.name());
             assertThat(ask(stays, "select pg_advisory_unlock(1)")).isEqualTo("t");
         }
+    }
+
+    /** A transaction is open when the user's mode is taken out again. */
+    private void aUsersOwnModeComesAndGoes() throws Exception {
+        var plain = inventory().replace("pgbouncer_poolmode: transaction,", "");
+        site.apply(plain.replace("password: app-secret", "password: app-secret, pool_mode: transaction"));
+        try (var open = connect(5433)) {
+            lab.await("transaction pooling", () -> mode().equals("transaction"));
+            open.setAutoCommit(false);
+            ask(open, "select 1");
+
+            site.apply(plain);
+
+            lab.await("session pooling", () -> mode().equals("session"));
+            open.commit();
+            lab.await(
+                    "the end of the shared backend",
+                    () -> psql(5436, "select count(*) from pg_stat_activity where query = 'COMMIT'")
+                            .equals("0"));
+        }
+    }
+
+    private String mode() {
+        return lab.shell(
+                        1,
+                        "%s/psql -h %s -p 6433 -U pgbouncer pgbouncer -XAtc 'show pools' | grep '^shop|app|' | grep -oE 'session|transaction' || true"
+                                .formatted(AdoptionLab.BIN, site.home(1).resolve("pgbouncer-leader")))
+                .strip();
     }
 
     private void frameworksWorkThroughASwitchover() throws Exception {

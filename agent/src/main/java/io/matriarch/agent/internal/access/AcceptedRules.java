@@ -16,12 +16,14 @@ import java.util.Optional;
  * @param rejected the rules that it has rejected since
  */
 public record AcceptedRules(Optional<AccessSpec> accepted, Optional<AccessSpec> rejected) {
+    public static final AcceptedRules UNKNOWN = new AcceptedRules(Optional.empty(), Optional.empty());
+
     /** A file that a crash has damaged is replaced by the next check. */
     public static AcceptedRules of(Home home) {
         try {
             return AgentJson.read(Files.readString(file(home)), AcceptedRules.class);
         } catch (IOException | IllegalArgumentException missingOrDamaged) {
-            return new AcceptedRules(Optional.empty(), Optional.empty());
+            return UNKNOWN;
         }
     }
 

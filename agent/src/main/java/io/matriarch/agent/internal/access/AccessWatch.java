@@ -53,9 +53,9 @@ public final class AccessWatch {
     /** The first call reads files. */
     public synchronized HostAccess current() {
         if (access == null) {
-            access = new HostAccess(stored(), Optional.empty());
+            access = new HostAccess(stored(), Optional.empty(), AcceptedRules.of(home));
             try {
-                access = new HostAccess(access.catalog(), inherited());
+                access = new HostAccess(access.catalog(), inherited(), access.accepted());
             } catch (IOException unreadable) {
                 failed(unreadable);
             }
@@ -78,8 +78,11 @@ public final class AccessWatch {
             var before = current();
             var catalog = reader.read(connection, config, before.catalog());
             var inherited = inherited();
-            var isNew = !catalog.equals(before.catalog()) || !inherited.equals(before.inherited());
-            var next = isNew ? new HostAccess(catalog, inherited) : before;
+            var accepted = AcceptedRules.of(home);
+            var isNew = !accepted.equals(before.accepted())
+                    || !catalog.equals(before.catalog())
+                    || !inherited.equals(before.inherited());
+            var next = isNew ? new HostAccess(catalog, inherited, accepted) : before;
             wantsReadingSoon = catalog.needsReadingSoon();
             if (PoolerHba.isInForce(config.settings())) {
                 // Both are then ready for a change of primary.
@@ -117,11 +120,11 @@ public final class AccessWatch {
 
     private static Optional<Condition> problem(AgentConfig config, HostAccess access) {
         var settings = config.settings();
-        var ofPrimary = AccessRules.files(config, true, access.inherited());
+        var ofPrimary = AccessRules.files(config, true, access.inherited(), access.accepted());
         if (PoolerHba.isInForce(settings)) {
             return PoolerHba.problem(ofPrimary).map(why -> Condition.about(Condition.Code.POOLER_ACCESS, RULES, why));
         }
-        var ofStandby = AccessRules.files(config, false, access.inherited());
+        var ofStandby = AccessRules.files(config, false, access.inherited(), access.accepted());
         var lost = new TreeSet<>(LostAccess.of(ofPrimary, settings, access.catalog()));
         lost.addAll(LostAccess.of(ofStandby, settings, access.catalog()));
         return Optional.of(LostAccess.condition(lost)).filter(_ -> !lost.isEmpty());

@@ -27,21 +27,27 @@ public final class HostAccess {
 
     private volatile @Nullable Admitted admitted;
     private final RoleCatalog catalog;
+    private final AcceptedRules accepted;
     private final Optional<String> inherited;
     private final Map<Key, String> files = new ConcurrentHashMap<>();
 
     /** @param inherited the pg_hba.conf that the server was adopted with */
-    HostAccess(RoleCatalog catalog, Optional<String> inherited) {
+    HostAccess(RoleCatalog catalog, Optional<String> inherited, AcceptedRules accepted) {
+        this.accepted = accepted;
         this.catalog = catalog;
         this.inherited = inherited;
     }
 
     public static HostAccess unknown() {
-        return new HostAccess(RoleCatalog.UNKNOWN, Optional.empty());
+        return new HostAccess(RoleCatalog.UNKNOWN, Optional.empty(), AcceptedRules.UNKNOWN);
     }
 
     RoleCatalog catalog() {
         return catalog;
+    }
+
+    AcceptedRules accepted() {
+        return accepted;
     }
 
     Optional<String> inherited() {
@@ -52,7 +58,8 @@ public final class HostAccess {
     public AdmittedNetworks admitted(AgentConfig config) {
         var known = admitted;
         if (known == null || !known.config().equals(config)) {
-            known = new Admitted(config, AccessRules.admitted(config.settings(), config.members(), inherited));
+            known = new Admitted(
+                    config, AccessRules.admitted(config.settings(), config.members(), inherited, accepted));
             admitted = known;
         }
         return known.networks();
@@ -68,7 +75,8 @@ public final class HostAccess {
         var lags = Member.delay(config.instance(), config.members(), config.settings())
                         .isPresent()
                 || Member.isNostream(config.instance(), config.members());
-        var key = new Key(config.settings(), AccessRules.files(config, toPrimary, inherited), forwards && lags);
+        var key =
+                new Key(config.settings(), AccessRules.files(config, toPrimary, inherited, accepted), forwards && lags);
         var text = files.get(key);
         if (text == null) {
             text = PoolerHba.of(

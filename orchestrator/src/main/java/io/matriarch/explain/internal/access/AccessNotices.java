@@ -1,5 +1,6 @@
 package io.matriarch.explain.internal.access;
 
+import io.matriarch.agent.internal.access.AcceptedRules;
 import io.matriarch.agent.internal.access.AdmittedNetworks;
 import io.matriarch.agent.internal.access.LostAccess;
 import io.matriarch.agent.internal.access.PoolerHba;
@@ -159,7 +160,7 @@ public final class AccessNotices {
         var members = spec.instances().stream().map(Member::of).toList();
         var gaps = new ServiceGaps(Optional.of(spec.settings())
                 .filter(AdmittedNetworks::areInForce)
-                .map(settings -> AccessRules.admitted(settings, members, Optional.empty())));
+                .map(settings -> AccessRules.admitted(settings, members, Optional.empty(), AcceptedRules.UNKNOWN)));
         for (var one : standings(spec.settings(), spec.instances())) {
             gaps.add(
                     one.files(),

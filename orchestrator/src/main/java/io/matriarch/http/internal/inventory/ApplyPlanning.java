@@ -246,15 +246,11 @@ final class ApplyPlanning {
                 .forEach((name, cluster) -> errors.addAll(PasswordRefusals.of(
                         inventory.file(), cluster, current.getOrDefault(name, ClusterState.unknown(name)))));
         for (var view : views) {
-            var state = view.state();
-            inventory
-                    .cluster(state.name())
-                    .ifPresent(cluster -> view.live().stream()
-                            .flatMap(live ->
-                                    ChangedDefaults.refusals(cluster, state, ClientCensus.of(cluster, state, live))
-                                            .stream())
-                            .forEach(rule -> errors.add(new InventoryError(
-                                    inventory.file(), state.name().value(), 0, "", rule))));
+            var name = view.state().name();
+            inventory.cluster(name).stream()
+                    .flatMap(cluster ->
+                            ChangedDefaults.refusals(cluster, view.state(), ClientCensus.of(cluster, view)).stream())
+                    .forEach(rule -> errors.add(new InventoryError(inventory.file(), name.value(), 0, "", rule)));
         }
         if (!errors.isEmpty()) {
             throw InventoryRequests.refused(errors);

@@ -1,6 +1,8 @@
 package io.matriarch.http.internal.inventory;
 
+import io.matriarch.agent.internal.access.AcceptedRules;
 import io.matriarch.agent.postgres.AccessRules;
+import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LiveInputs;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.internal.defaults.ChangedDefaults;
@@ -17,8 +19,9 @@ import java.util.TreeMap;
 final class ClientCensus {
     private ClientCensus() {}
 
-    static ConnectedClients of(DeclaredCluster declared, ClusterState state, LiveInputs live) {
-        var reports = live.clients().orElseGet(TreeMap::new);
+    static ConnectedClients of(DeclaredCluster declared, ClusterView view) {
+        var state = view.state();
+        var reports = view.live().flatMap(LiveInputs::clients).orElseGet(TreeMap::new);
         var members = new TreeMap<InstanceId, Connected>();
         reports.forEach((id, report) -> report.connected().ifPresent(connected -> members.put(id, connected)));
         // A client that one pooler passes to another can count twice.
@@ -30,12 +33,14 @@ final class ClientCensus {
                 .flatMap(member -> member.outsiders().stream())
                 .distinct()
                 .filter(address -> !isAdmitted(declared, state, address));
-        return new ConnectedClients(members.size() == reports.size(), most, outsiders.toList());
+        return new ConnectedClients(
+                members.keySet().containsAll(state.instances().keySet()), most, outsiders.toList());
     }
 
     private static boolean isAdmitted(DeclaredCluster declared, ClusterState state, String address) {
         var members = ChangedDefaults.members(declared, state).stream().map(Member::of);
-        return AccessRules.admitted(declared.spec().settings(), members.toList(), Optional.empty())
+        return AccessRules.admitted(
+                        declared.spec().settings(), members.toList(), Optional.empty(), AcceptedRules.UNKNOWN)
                 .admits(InetAddress.ofLiteral(address));
     }
 }

@@ -177,7 +177,7 @@ public final class ChangedDefaults {
                 ? clients.outsiders().stream()
                         .reduce("%s, %s"::formatted)
                         .map("the clients at %s are locked out, unless pg_hba_rules or allow admit them"::formatted)
-                : Optional.of("clients may be locked out (an agent has not listed them yet)");
+                : Optional.of("clients may be locked out (an agent is unreachable, or has not listed them yet)");
     }
 
     private static boolean lacks(ChangedDefault change, ClusterSettings settings, List<InstanceSpec> members) {

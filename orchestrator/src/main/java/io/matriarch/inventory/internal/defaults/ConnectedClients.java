@@ -3,9 +3,9 @@ package io.matriarch.inventory.internal.defaults;
 import java.util.List;
 
 /**
- * The clients of a cluster's sidecars, by the reports of the agents that are reachable.
+ * The clients of a cluster's sidecars, by the reports of its agents.
  *
- * @param isKnown false if one of those has not counted them
+ * @param isKnown false if one of them is unreachable, or has not counted them yet
  * @param mostOfOneServer PgBouncer's clients of the server that has most
  * @param outsiders the addresses at the service ports that the declared access rules refuse for every role
  */

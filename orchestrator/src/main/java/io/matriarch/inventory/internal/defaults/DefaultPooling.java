@@ -52,7 +52,8 @@ final class DefaultPooling implements ChangedDefault {
     static Optional<String> excess(ConnectedClients clients, ClusterSettings settings) {
         var fit = PoolLimits.of(settings).map(PoolLimits::fewestSessions).orElse(Integer.MAX_VALUE);
         if (!clients.isKnown()) {
-            return Optional.of("PgBouncer's clients may not fit (an agent has not counted them yet)");
+            return Optional.of(
+                    "PgBouncer's clients may not fit (an agent is unreachable, or has not counted them yet)");
         }
         return Optional.of("only %d of the %d clients that PgBouncer has for one server are sure to get a connection"
                         .formatted(fit, clients.mostOfOneServer()))

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 final class DrainTries {
 
     private static final int TRIES = 3;
+    private static final String UNKNOWN = "unknown ones, as PostgreSQL does not answer";
 
     /** For a transaction that was committing when its session was to be closed. */
     private static final Duration COMMIT = Duration.ofMillis(100);
@@ -115,10 +116,7 @@ final class DrainTries {
             return;
         }
         awaited = running.isEmpty()
-                ? List.of(
-                        sample.open().isEmpty()
-                                ? "unknown ones, as PostgreSQL does not answer"
-                                : "clients of PgBouncer")
+                ? List.of(sample.open().isEmpty() ? UNKNOWN : "clients of PgBouncer")
                 : names(running);
         if (onlyOldAreLeft || held.compareTo(limit) >= 0) {
             phase = isLate || tries == TRIES ? Phase.OVERDUE : Phase.DRAINING;
@@ -132,8 +130,9 @@ final class DrainTries {
                 .filter(one -> one.local() && !one.isAsOldAs(held))
                 .filter(one -> one.isAsOldAs(closing) || closing.compareTo(COMMIT) < 0)
                 .toList();
-        awaited = Stream.concat(overdue.stream(), names(open).stream()).toList();
-        if (open.isEmpty() || closing.compareTo(limit) >= 0) {
+        var names = sample.open().isPresent() ? names(open) : List.of(UNKNOWN);
+        awaited = Stream.concat(overdue.stream(), names.stream()).toList();
+        if (names.isEmpty() || closing.compareTo(limit) >= 0) {
             phase = awaited.isEmpty() ? Phase.DRAINED : Phase.OVERDUE;
             holds = awaited.isEmpty() || mayTerminate;
         }

@@ -73,6 +73,17 @@ class DrainTriesTest {
     }
 
     @Test
+    void aServerThatStopsAnsweringWhileSessionsAreClosedIsNotDrained() {
+        var tries = new DrainTries(Duration.ofSeconds(5), false, true);
+        for (var second = 0; second < 7; second++) {
+            var open = second < 2 ? Optional.of(List.<OpenTransaction>of()) : Optional.<List<OpenTransaction>>empty();
+            tries.advance(new DrainTries.Sample(open, OptionalInt.of(0)), Duration.ofSeconds(second));
+        }
+
+        assertThat(tries.phase()).isEqualTo(Phase.OVERDUE);
+    }
+
+    @Test
     void noSessionIsClosedBeforeTheLastTry() {
         assertThat(withSessions(true, new Span(0, 12, true))).isEqualTo("#####.......#xx DRAINED []");
         assertThat(withSessions(false, new Span(-60, 99, true))).isEqualTo(".".repeat(31) + " OVERDUE [from -60]");
