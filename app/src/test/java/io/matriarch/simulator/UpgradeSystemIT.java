@@ -104,6 +104,9 @@ final class UpgradeSystemIT {
                     .as("the old watchdog cannot freeze")
                     .hasSize(1)
                     .doesNotContainAnyElementsOf(oldWatchdogs);
+        } else if (lab.settings().rpoBytes() == 0) {
+            // Its deadline is waived, and a watchdog without one exits with its agent.
+            assertThat(watchdogs(primary)).hasSize(1);
         } else {
             assertThat(watchdogs(primary))
                     .as("the new agent continues with the watchdog that it finds")
