@@ -220,7 +220,8 @@ class PgbouncerTest {
         assertThat(around(SELF, false)).allSatisfy(sidecar -> {
             assertThat(line(sidecar, "users.txt", "\"app\"")).isEqualTo("\"app\" \"so \"\"secret\"\"\"");
             assertThat(sidecar.files().get("users.txt")).doesNotContain("direct");
-            assertThat(line(sidecar, "pgbouncer.ini", "app")).isEqualTo("app = pool_mode=session");
+            assertThat(line(sidecar, "pgbouncer.ini", "app"))
+                    .isEqualTo("app = pool_mode=session max_user_connections=-1");
         });
     }
 }

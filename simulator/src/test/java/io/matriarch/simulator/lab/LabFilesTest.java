@@ -20,6 +20,7 @@ final class LabFilesTest {
 
         assertThat(LabFiles.inventory(HOSTS, settings)).startsWith("""
                 all:
+                  vars: { pgbouncer_poolmode: transaction }
                   children:
                     pg-live:
                       hosts:

@@ -33,8 +33,11 @@ final class ClientCensus {
                 .flatMap(member -> member.outsiders().stream())
                 .distinct()
                 .filter(address -> !isAdmitted(declared, state, address));
-        return new ConnectedClients(
-                members.keySet().containsAll(state.instances().keySet()), most, outsiders.toList());
+        var around = state.settings().around();
+        var hasNoSidecars = around.pooler().isEmpty() && around.balancer().isEmpty();
+        var isKnown =
+                hasNoSidecars || members.keySet().containsAll(state.instances().keySet());
+        return new ConnectedClients(isKnown, most, outsiders.toList());
     }
 
     private static boolean isAdmitted(DeclaredCluster declared, ClusterState state, String address) {

@@ -3,6 +3,7 @@ package io.matriarch.http.internal.inventory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.internal.server.ScramVerifier;
+import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.Inventories;
 import io.matriarch.inventory.InventoryError;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -13,7 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PasswordRefusalsTest {
     private static List<String> refused(String... variables) {
-        var cluster = Inventories.orders(variables);
+        return refused(Inventories.orders(variables));
+    }
+
+    private static List<String> refused(DeclaredCluster cluster) {
         return PasswordRefusals.of(
                         "i.yml", cluster, ClusterState.unknown(cluster.spec().name()))
                 .stream()
@@ -45,7 +49,9 @@ class PasswordRefusalsTest {
     @Test
     void takesOthersAndThoseOfAnUpstream() {
         assertThat(refused("pg_admin_password: DBUser.DBA2")).isEmpty();
-        assertThat(refused("pg_replication_password: DBUser.Replicator", "pg_upstream: 10.9.9.9"))
+        var standby = Inventories.ordersWith("pg_replication_password: DBUser.Replicator")
+                .replace("pg_role: primary", "pg_role: primary, pg_upstream: 10.9.9.9");
+        assertThat(refused(Inventories.cluster(Inventories.accepted(standby), "orders")))
                 .isEmpty();
     }
 }
