@@ -158,7 +158,7 @@ public final class IsolatedPrimariesFreeze implements Checker {
         if (isPausedSinceBeforeTheFaults(atNanos)) {
             return Optional.of("the cluster is paused");
         }
-        if (hasNone(atNanos, 2 * SECOND, IsolatedPrimariesFreeze::mayHideMembers)) {
+        if (hasNone(atNanos, 2 * SECOND, IsolatedPrimariesFreeze::mayHideMembers) && hasMemberInItsEpoch(instance)) {
             return Optional.of("it reaches a member");
         }
         if (hasNone(atNanos, AFTERMATH, trouble -> mayHideEtcd(trouble, instance))) {
@@ -166,6 +166,14 @@ public final class IsolatedPrimariesFreeze implements Checker {
         }
         return Optional.of("it reaches an orchestrator")
                 .filter(_ -> hasNone(atNanos, AFTERMATH, trouble -> mayHideOrchestrators(trouble, instance)));
+    }
+
+    /** The answer of a member in a later epoch counts as none. */
+    private boolean hasMemberInItsEpoch(InstanceId primary) {
+        return scene.journal().stream()
+                .flatMap(state -> state.instances().keySet().stream())
+                .anyMatch(member ->
+                        !member.equals(primary) && !scene.pledgedBy(primary).isBefore(scene.pledgedBy(member)));
     }
 
     /** An isolated primary does not hear that quorum mode has ended. */
