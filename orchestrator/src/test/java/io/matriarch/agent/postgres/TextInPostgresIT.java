@@ -276,13 +276,18 @@ final class TextInPostgresIT {
                 .withCluster(Inventories.orders(rules.apply(taken)).spec().settings());
         var file = server().home().data().resolve("pg_hba.conf");
         // The view reads the file, so the server need not load it.
-        Files.writeString(
-                file, AccessRules.of(settings, "postgres", true).closed().hostBased());
+        var plain = settings.withCluster(Inventories.orders().spec().settings());
+        Files.writeString(file, AccessRules.of(plain, "postgres", true).hostBased());
         var own = column("SELECT type FROM pg_hba_file_rules").size();
         Files.writeString(file, AccessRules.of(settings, "postgres", true).hostBased());
         assertThat(column("SELECT error FROM pg_hba_file_rules WHERE error IS NOT NULL"))
                 .isEmpty();
         assertThat(column("SELECT type FROM pg_hba_file_rules")).hasSize(own + taken.size());
+        Files.writeString(
+                file, AccessRules.of(settings, "postgres", true).closed().hostBased());
+        assertThat(column("SELECT type FROM pg_hba_file_rules WHERE error IS NULL"))
+                .hasSize(own + taken.size());
+        Files.writeString(file, AccessRules.of(settings, "postgres", true).hostBased());
         return taken;
     }
 

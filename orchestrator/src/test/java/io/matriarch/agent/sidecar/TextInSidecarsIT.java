@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.agent.AgentJson;
 import io.matriarch.agent.patroni.PatroniKeys;
+import io.matriarch.explain.internal.access.AccessNotices;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.Inventories;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -157,7 +158,7 @@ final class TextInSidecarsIT {
                         .toList(),
                 rules);
 
-        startPgbouncer(Inventories.orders(rules.apply(names), "pgbouncer_port: " + port));
+        startPgbouncer(AccessNotices.inForce(Inventories.orders(rules.apply(names), "pgbouncer_port: " + port)));
 
         assertThat(log()).doesNotContain("ERROR", "WARNING");
     }

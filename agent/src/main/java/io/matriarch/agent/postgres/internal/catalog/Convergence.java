@@ -203,9 +203,15 @@ public final class Convergence {
         return steps;
     }
 
+    /** The roles that get a privilege or own something. */
     private static List<RoleName> grantees(ClusterSettings cluster) {
-        return cluster.inside().privileges().stream()
-                .map(DefaultPrivilege::grantee)
+        var ofDatabases = cluster.databases().stream()
+                .flatMap(database -> Stream.of(
+                        database.owner().stream(),
+                        database.more().guests().stream().flatMap(List::stream),
+                        database.more().schemaOwners().stream().flatMap(owners -> owners.values().stream())))
+                .flatMap(roles -> roles);
+        return Stream.concat(cluster.inside().privileges().stream().map(DefaultPrivilege::grantee), ofDatabases)
                 .distinct()
                 .toList();
     }
