@@ -62,6 +62,9 @@ final class TlsSystemIT {
             run(lab, tls -> {
                 tls.restartOrchestrator("");
                 tls.await("the upgrade", () -> lab.hosts().stream().allMatch(TlsSystemIT::isUpgraded) && lab.isWell());
+                assertThat(tls.apply())
+                        .as("the apply that takes the changed defaults")
+                        .doesNotContain("pg_tls");
                 assertThat(tls.apply()).contains("no changes");
                 assertThat(tls.primary().ask("show ssl")).contains("off");
                 changeUnderWrites(tls, true, false);

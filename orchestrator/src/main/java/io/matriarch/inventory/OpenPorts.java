@@ -38,9 +38,12 @@ final class OpenPorts {
         ports.add(postgres, Owner.of("pg_port"));
         ports.add(rest, Owner.of("patroni_port"));
         around.pooler().ifPresent(pooler -> ports.add(pooler, around));
-        around.metrics()
-                .flatMap(MetricsSpec::postgresPort)
-                .ifPresent(port -> ports.add(port, Owner.of("pg_exporter_port")));
+        around.metrics().flatMap(MetricsSpec::postgresPort).ifPresent(port -> {
+            ports.add(port, Owner.of("pg_exporter_port"));
+            ports.add(
+                    MetricsSpec.innerPort(port),
+                    new Owner("the exporter's inner port (10000 from pg_exporter_port)", "pg_exporter_port"));
+        });
         ports.add(around.logsPort(), Owner.of("promtail_port"));
         around.backups()
                 .flatMap(backups -> backups.options().standbyPort())

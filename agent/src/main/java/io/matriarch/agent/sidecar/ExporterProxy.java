@@ -29,7 +29,7 @@ final class ExporterProxy implements AutoCloseable {
     private static final List<String> COLLECTORS_BEFORE_PROBE = List.of("bgwriter", "database");
     private static final String USER = "agent";
     private static final String WEB_FILE = "web.yml";
-    private static final int PORT_DISTANCE = 10_000;
+    private static final String PASSWORD_FILE = "web-password";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Supplier<Optional<Sidecar>> running;
@@ -40,18 +40,22 @@ final class ExporterProxy implements AutoCloseable {
         this.running = running;
     }
 
-    /** Whether the exporter with these collectors has to be hidden. */
+    /** Whether the exporter with these collectors has to be hidden. None are known where its version is not. */
     static boolean isNeeded(AgentConfig config, List<String> collectors) {
-        return !PostgresExporter.usesPgExporter(config) && !COLLECTORS_BEFORE_PROBE.containsAll(collectors);
+        return !PostgresExporter.usesPgExporter(config)
+                && (collectors.isEmpty() || !COLLECTORS_BEFORE_PROBE.containsAll(collectors));
     }
 
     /** The same exporter on its inner port. */
     static Sidecar hidden(Sidecar exporter, AgentConfig config) {
         var outer = exporter.probe().orElseThrow().port();
-        var inner = outer > 2 * PORT_DISTANCE ? outer - PORT_DISTANCE : outer + PORT_DISTANCE;
+        var inner = MetricsSpec.innerPort(outer);
         var files = new TreeMap<>(exporter.files());
-        // The salt is fixed, because other files would restart the exporter. The password is as good as random.
-        var hash = BCrypt.hashpw(password(exporter), "$2a$04$" + ".".repeat(22));
+        // It gives the rights of the superuser, so it follows from that role's password.
+        var password = Sidecar.digest("exporter " + config.postgresPassword().value());
+        files.put(PASSWORD_FILE, password);
+        // The salt is fixed, because other files would restart the exporter.
+        var hash = BCrypt.hashpw(password, "$2a$04$" + ".".repeat(22));
         files.put(WEB_FILE, "basic_auth_users: { %s: '%s' }\n".formatted(USER, hash));
         var command = exporter.command().stream()
                 .map(word -> word.equals(PostgresExporter.listenFlag(config, outer))
@@ -67,11 +71,6 @@ final class ExporterProxy implements AutoCloseable {
                 exporter.reload(),
                 Optional.of(Probe.http(config.address().value(), inner, "/")),
                 exporter.orders());
-    }
-
-    /** A digest of the monitoring role's password. */
-    private static String password(Sidecar exporter) {
-        return Sidecar.digest(exporter.files().getOrDefault(PostgresExporter.PASSWORD_FILE, ""));
     }
 
     /** Opens the exporter's declared port while a hidden one runs, and closes it when none is wanted. Returns why it cannot be opened. */
@@ -97,7 +96,7 @@ final class ExporterProxy implements AutoCloseable {
             var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
             connection.setConnectTimeout((int) TIMEOUT.toMillis());
             connection.setReadTimeout((int) TIMEOUT.toMillis());
-            var login = (USER + ":" + password(exporter)).getBytes(UTF_8);
+            var login = (USER + ":" + exporter.files().get(PASSWORD_FILE)).getBytes(UTF_8);
             connection.setRequestProperty(
                     "Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
             try (var body = connection.getInputStream()) {

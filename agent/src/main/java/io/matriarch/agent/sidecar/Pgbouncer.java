@@ -58,7 +58,7 @@ final class Pgbouncer {
 
     private static final PoolerVersion OLDEST = new PoolerVersion(1, 18);
     private static final int MAX_PEER_ID = 16_383;
-    private static final int INHERITED = -1;
+    static final int INHERITED = -1;
     /** Who belongs to one of these may see the statistics of PostgreSQL, and so those of its pooler. */
     private static final List<RoleName> WATCHERS = List.of(new RoleName("pg_monitor"), new RoleName("dbrole_admin"));
 

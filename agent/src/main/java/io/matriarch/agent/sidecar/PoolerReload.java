@@ -30,14 +30,25 @@ record PoolerReload(Sidecar wanted, List<SortedMap<String, String>> loaded) {
 
     private static final String CONSOLE_DATABASE = "pgbouncer";
 
-    SortedMap<String, String> files() {
+    /** @param users the rows of {@code SHOW USERS}; one that has lost its line would keep its mode */
+    SortedMap<String, String> files(List<SortedMap<String, String>> users) {
         var header = "\n" + Pgbouncer.DATABASES + "\n";
         var placeholders = removed().stream()
                 .map(name -> PoolerSpec.canBeNamed(name) ? name : "'" + name + "'")
                 .map(key -> key + " = " + NO_SERVER + "\n")
                 .collect(Collectors.joining());
         var files = new TreeMap<>(wanted.files());
-        files.put(Pgbouncer.CONFIGURATION, configuration().replace(header, header + placeholders));
+        var declared = configuration().split("\n\\[users]\n", 2);
+        var resets = users.stream()
+                .filter(row -> !row.getOrDefault("pool_mode", "").isEmpty())
+                .map(PoolerReload::name)
+                .filter(PoolerSpec::canBeNamed)
+                .filter(name -> declared[declared.length - 1].lines().noneMatch(line -> line.startsWith(name + " =")))
+                .map(name -> "%s = max_user_connections=%d\n".formatted(name, Pgbouncer.INHERITED))
+                .collect(Collectors.joining());
+        files.put(
+                Pgbouncer.CONFIGURATION,
+                String.join("\n[users]\n" + resets, declared).replace(header, header + placeholders));
         return files;
     }
 
@@ -64,6 +75,37 @@ record PoolerReload(Sidecar wanted, List<SortedMap<String, String>> loaded) {
                         .or(() -> modeIn(Pattern.quote(pool.getOrDefault("database", "")) + " = host=.* pool_mode="))
                         .or(() -> modeIn("pool_mode = "))
                         .equals(Optional.ofNullable(pool.get("pool_mode"))))
+                .toList();
+    }
+
+    /**
+     * The server connections that transaction pools have in use while they become session pools, and those of {@code earlier} that still exist.
+     *
+     * @param servers the rows of {@code SHOW SERVERS}
+     */
+    List<String> usedServers(
+            List<SortedMap<String, String>> pools, List<SortedMap<String, String>> servers, List<String> earlier) {
+        var changing = changingMode(pools).stream()
+                .filter(pool -> !SessionQueue.isOfSessions(pool))
+                .map(pool -> fields(pool, "database", "user"))
+                .toList();
+        return servers.stream()
+                .filter(server -> earlier.contains(fields(server, "ptr", "connect_time"))
+                        || ("active".equals(server.get("state"))
+                                && changing.contains(fields(server, "database", "user"))))
+                .map(server -> fields(server, "ptr", "connect_time"))
+                .toList();
+    }
+
+    private static String fields(SortedMap<String, String> row, String first, String second) {
+        return row.get(first) + "\n" + row.get(second);
+    }
+
+    /** Renews the server connections of those pools' databases alone. */
+    static List<String> reconnect(List<SortedMap<String, String>> pools) {
+        return pools.stream()
+                .map(pool -> PoolerConsole.RECONNECT + " " + quoted(pool.getOrDefault("database", "")))
+                .distinct()
                 .toList();
     }
 

@@ -33,7 +33,7 @@ final class PostgresExporter {
     static final String NAME = "postgres-exporter";
 
     static final String PROGRAM = "prometheus-postgres-exporter";
-    static final String PASSWORD_FILE = "password";
+    private static final String PASSWORD_FILE = "password";
     private static final String URL_FILE = "url";
     private static final String QUERIES_FILE = "queries.yml";
 

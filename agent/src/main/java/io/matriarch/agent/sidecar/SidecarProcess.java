@@ -70,6 +70,9 @@ final class SidecarProcess {
     private Optional<Processes.Stat> process = Optional.empty();
     private Optional<String> notApplied = Optional.empty();
 
+    /** See {@link PoolerReload#usedServers}. They are closed by server_fast_close, which each reload turns off. */
+    private List<String> usedServers = List.of();
+
     SidecarProcess(String name, Path directory, OsAccount account, Waiting waiting, FormerPrimaryProbe formerPrimary) {
         this.name = name;
         this.home = directory.resolve(name);
@@ -198,10 +201,10 @@ final class SidecarProcess {
                     .map(installed -> PoolerReload.forVersion(installed, sidecar.files()))
                     .orElseThrow(() -> new IOException("`pgbouncer --version` has failed"));
         }
-        var answers = console(pooler).askAll(List.of("SHOW VERSION", "SHOW DATABASES"));
+        var answers = console(pooler).askAll(List.of("SHOW VERSION", "SHOW USERS", "SHOW DATABASES"));
         var running = PoolerVersion.parse(answers.getFirst().toString())
                 .orElseThrow(() -> new IOException("the console does not show its version"));
-        return PoolerReload.forVersion(running, new PoolerReload(sidecar, answers.getLast()).files());
+        return PoolerReload.forVersion(running, new PoolerReload(sidecar, answers.getLast()).files(answers.get(1)));
     }
 
     private Optional<String> complaint(Sidecar sidecar, Path candidate) {
@@ -362,16 +365,17 @@ final class SidecarProcess {
             var before = console.askAll(List.of("SHOW DATABASES", "SHOW POOLS"));
             var reload = new PoolerReload(sidecar, before.getFirst());
             commands.addAll(reload.commands());
-            var changesMode = !reload.changingMode(before.getLast()).isEmpty();
+            var changing = reload.changingMode(before.getLast());
+            var changesMode = !changing.isEmpty();
             if (changesMode) {
                 console.tell(List.of(holds ? Pgbouncer.HOLD : "PAUSE"));
-                commands.add(PoolerConsole.RECONNECT);
+                commands.addAll(PoolerReload.reconnect(changing));
             }
             // A client whose transaction outlasts the pause would keep a used connection for its session.
-            var keepsUsedOnes = changesMode
-                    && reload.changingMode(console.ask("SHOW POOLS")).stream()
-                            .anyMatch(pool ->
-                                    !SessionQueue.isOfSessions(pool) && SessionQueue.number(pool, "sv_active") > 0);
+            if (changesMode || !usedServers.isEmpty()) {
+                var inUse = console.askAll(List.of("SHOW POOLS", "SHOW SERVERS"));
+                usedServers = reload.usedServers(inUse.getFirst(), inUse.getLast(), usedServers);
+            }
             var logged = Files.exists(log()) ? Files.size(log()) : 0;
             console.tell(commands);
             var loaded = new PoolerReadBack(Files.readString(home.resolve(Pgbouncer.CONFIGURATION)));
@@ -381,7 +385,7 @@ final class SidecarProcess {
             notApplied = loaded.differences(answers.getLast())
                     .or(() -> PoolerReadBack.failureIn(said(logged)))
                     .map(what -> "%s has not applied %s".formatted(name, what));
-            if (keepsUsedOnes) {
+            if (!usedServers.isEmpty()) {
                 console.tell(List.of("SET server_fast_close = '1'"));
             }
             if (!holds) {

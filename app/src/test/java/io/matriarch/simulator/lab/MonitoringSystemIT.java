@@ -299,8 +299,9 @@ final class MonitoringSystemIT {
         var exporter = new ArrayList<>(lab.on(host, "env", "-C", directory.toString()));
         AdoptionLab.read(directory.resolve("environment")).lines().forEach(exporter::add);
         exporter.add(EXPORTERS + "/bin/prometheus-postgres-exporter");
+        exporter.add("--web.listen-address=%s:9630".formatted(lab.address(host)));
         Stream.of(command.split("\0"))
-                .filter(word -> word.matches("--(web|extend|no-collector)\\..*"))
+                .filter(word -> word.matches("--(extend|no-collector)\\..*"))
                 .forEach(exporter::add);
         lab.start("exporter", exporter);
         monitor.finds("pg_in_recovery == 0 and pg_in_recovery offset 8s == 0", "ins", "pg-shop-2", "pg-shop-3");

@@ -22,6 +22,13 @@ public record MetricsSpec(
 
     public static final int DEFAULT_LOGS_PORT = 9080;
 
+    private static final int INNER_PORT_DISTANCE = 10_000;
+
+    /** Where an exporter listens whose declared port the agent serves. */
+    public static int innerPort(int declared) {
+        return declared > 2 * INNER_PORT_DISTANCE ? declared - INNER_PORT_DISTANCE : declared + INNER_PORT_DISTANCE;
+    }
+
     /** With the usual port for logs. */
     public MetricsSpec(Optional<Integer> postgresPort, Optional<Integer> poolerPort) {
         this(postgresPort, poolerPort, Optional.empty());

@@ -72,6 +72,13 @@ public final class AccessWatch {
         if (config.settings().around().pooler().isEmpty()) {
             wantsReadingSoon = false;
             List.of(READING, RULES).forEach(name -> conditions.accept(name, Optional.empty()));
+            var before = current();
+            var accepted = AcceptedRules.of(home);
+            // HAProxy follows them too.
+            if (!accepted.equals(before.accepted())) {
+                use(new HostAccess(before.catalog(), before.inherited(), accepted));
+                changed.run();
+            }
             return;
         }
         try {

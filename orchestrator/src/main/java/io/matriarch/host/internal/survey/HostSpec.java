@@ -55,9 +55,10 @@ public record HostSpec(NodeAddress address, SshOptions ssh, List<Instance> insta
                         .flatMap(MetricsSpec::poolerPort)
                         .ifPresent(port -> ports.put(port, "pgbouncer_exporter_port"));
             });
-            sidecars.metrics()
-                    .flatMap(MetricsSpec::postgresPort)
-                    .ifPresent(port -> ports.put(port, "pg_exporter_port"));
+            sidecars.metrics().flatMap(MetricsSpec::postgresPort).ifPresent(port -> {
+                ports.put(port, "pg_exporter_port");
+                ports.put(MetricsSpec.innerPort(port), "pg_exporter_port");
+            });
             ports.put(sidecars.logsPort(), "promtail_port");
             sidecars.backups()
                     .flatMap(backups -> backups.options().standbyPort())
