@@ -153,7 +153,8 @@ final class UpgradeWorkerTest {
     }
 
     private void order(UpgradeStep step, long epoch) {
-        worker.receive(new UpgradeMessage.Order(UPGRADE, new Epoch(epoch), step, 15, 18, Optional.empty()));
+        worker.receive(
+                new UpgradeMessage.Order(UPGRADE, new Epoch(epoch), step, 15, 18, Optional.empty(), Optional.empty()));
     }
 
     private static StepResult done(UpgradeStep step) {

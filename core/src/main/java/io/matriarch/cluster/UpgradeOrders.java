@@ -79,7 +79,8 @@ public final class UpgradeOrders {
                                         step,
                                         upgrade.plan().from(),
                                         upgrade.plan().to(),
-                                        upgrade.upgraded()))));
+                                        upgrade.upgraded(),
+                                        upgrade.plan().consent()))));
         // An upgrade is not over while the primary that it has left behind does not run.
         state.leader()
                 .filter(_ -> state.suspicion().isPresent())

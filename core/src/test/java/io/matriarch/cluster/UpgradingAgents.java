@@ -58,6 +58,7 @@ public final class UpgradingAgents {
     /** Members that stop before the end of the primary's WAL. */
     public final Set<Integer> behind = new TreeSet<>();
 
+    public final List<String> lostSubscriptions = new ArrayList<>();
     public final List<String> lostSlots = new ArrayList<>();
 
     /** Whether PostgreSQL 18 has ever been told to accept writes. */
@@ -174,7 +175,9 @@ public final class UpgradingAgents {
                         Optional.empty(),
                         List.of(),
                         step == UpgradeStep.REHEARSE ? lostSlots : List.of(),
-                        upgraded);
+                        upgraded,
+                        Optional.empty(),
+                        Optional.of(lostSubscriptions).filter(_ -> step == UpgradeStep.REHEARSE));
         if (mismatching.contains(step + " " + seq)) {
             data.put(seq, Data.OLD);
             result = StepResult.mismatch(step, "base/5/100 is missing");

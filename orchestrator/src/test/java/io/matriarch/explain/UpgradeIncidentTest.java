@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.ModelCluster;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.testing.Failures;
 import java.time.Duration;
@@ -18,7 +19,7 @@ final class UpgradeIncidentTest {
 
     private final ModelCluster cluster = ModelCluster.managed(true)
             .commanded(new ClusterCommand.UpgradeMajor(
-                    new UpgradeRequest.Start(18, Optional.empty(), false, false, false)))
+                    new UpgradeRequest.Start(18, Optional.empty(), false, false, false, UpgradeConsent.NONE)))
             .runFor(MINUTE);
 
     private Sla sla() {

@@ -12,6 +12,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.upgrade.StepResult;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.protocol.upgrade.UpgradedData;
@@ -19,6 +20,7 @@ import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +36,7 @@ public final class UpgradingServers implements AutoCloseable {
     final Herd herd;
     public final Herd.Animal primary;
     public final Herd.Animal standby;
+    public final List<String> trusted = new ArrayList<>();
     private final int from;
     private Optional<UpgradedData> upgraded = Optional.empty();
 
@@ -72,7 +75,8 @@ public final class UpgradingServers implements AutoCloseable {
     }
 
     StepResult run(Herd.Animal member, UpgradeStep step) {
-        var order = new UpgradeMessage.Order(UPGRADE, new Epoch(1), step, from, TO, upgraded);
+        var order = new UpgradeMessage.Order(
+                UPGRADE, new Epoch(1), step, from, TO, upgraded, Optional.of(new UpgradeConsent(trusted, false)));
         var result = member.server()
                 .upgrade()
                 .run(

@@ -148,7 +148,15 @@ final class ClusterLifeSystemIT {
         int fallback = HOSTS.stream().filter(host -> host != primary).toList().getLast();
         awaitIdle();
 
-        var output = succeeds("upgrade", NAME, "--to", "15", "--drop-slots", "--fallback", NAME + "-" + fallback);
+        var output = succeeds(
+                "upgrade",
+                NAME,
+                "--to",
+                "15",
+                "--drop-slots",
+                "--reset-subscriptions",
+                "--fallback",
+                NAME + "-" + fallback);
 
         running = HOSTS.stream().filter(host -> host != fallback).toList();
         assertThat(output).contains("feed", "taking a full backup");

@@ -6,6 +6,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Range;
 import io.matriarch.protocol.internal.schema.Schema;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -16,6 +17,8 @@ import java.util.Optional;
  * @param noFallback keep no standby on the old version
  * @param dryRun end after the rehearsal
  * @param dropSlots accept the loss of the replication slots that cannot carry over
+ * @param resetSubscriptions accept that subscriptions lose their positions
+ * @param trust the roles whose code may run as the superuser while the schema is restored
  */
 @Schema("MajorUpgradeRequest")
 public record MajorUpgradeRequest(
@@ -27,4 +30,6 @@ public record MajorUpgradeRequest(
 
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> noFallback,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> dryRun,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> dropSlots) {}
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> dropSlots,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> resetSubscriptions,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> trust) {}

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param lostSlots of a rehearsal: the users' replication slots that the upgrade cannot carry over
  * @param upgraded of a successful {@link UpgradeStep#UPGRADE}
  * @param mismatchKind present if the failure is a {@link #mismatch}, except in results of release 0.4.0
+ * @param lostSubscriptions of a rehearsal: those that would lose their positions; absent if there are none
  */
 public record StepResult(
         UpgradeStep step,
@@ -21,11 +22,13 @@ public record StepResult(
         List<String> notes,
         List<String> lostSlots,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpgradedData> upgraded,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DataMismatch> mismatchKind) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DataMismatch> mismatchKind,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> lostSubscriptions) {
 
     public StepResult {
         notes = List.copyOf(notes);
         lostSlots = List.copyOf(lostSlots);
+        lostSubscriptions = lostSubscriptions.filter(some -> !some.isEmpty()).map(List::copyOf);
     }
 
     /** Any result but a mismatch. */
@@ -35,7 +38,7 @@ public record StepResult(
             List<String> notes,
             List<String> lostSlots,
             Optional<UpgradedData> upgraded) {
-        this(step, failure, notes, lostSlots, upgraded, Optional.empty());
+        this(step, failure, notes, lostSlots, upgraded, Optional.empty(), Optional.empty());
     }
 
     public static StepResult done(UpgradeStep step, List<String> notes) {
@@ -54,7 +57,7 @@ public record StepResult(
 
     private static StepResult differing(UpgradeStep step, DataMismatch kind, String difference) {
         var why = Optional.of("data directory mismatch: " + difference);
-        return new StepResult(step, why, List.of(), List.of(), Optional.empty(), Optional.of(kind));
+        return new StepResult(step, why, List.of(), List.of(), Optional.empty(), Optional.of(kind), Optional.empty());
     }
 
     /** Whether this is an {@link #otherFormat}. */

@@ -1,10 +1,12 @@
 package io.matriarch.protocol.upgrade;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import java.util.List;
 import java.util.Optional;
 
 /** What an orchestrator and agents say about a major upgrade. Any of them may be lost or repeated. */
@@ -26,8 +28,20 @@ public sealed interface UpgradeMessage {
      * @param epoch in which the agent has to keep PostgreSQL stopped, if the step needs that
      * @param upgraded once pg_upgrade has succeeded on the primary
      */
-    record Order(OperationId upgrade, Epoch epoch, UpgradeStep step, int from, int to, Optional<UpgradedData> upgraded)
-            implements UpgradeMessage {}
+    record Order(
+            OperationId upgrade,
+            Epoch epoch,
+            UpgradeStep step,
+            int from,
+            int to,
+            Optional<UpgradedData> upgraded,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpgradeConsent> consent)
+            implements UpgradeMessage {
+
+        public List<String> trustedRoles() {
+            return consent.orElse(UpgradeConsent.NONE).trusted();
+        }
+    }
 
     /** The step has ended. */
     record Answer(OperationId upgrade, StepResult result) implements UpgradeMessage {}

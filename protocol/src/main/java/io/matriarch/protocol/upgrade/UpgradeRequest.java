@@ -20,7 +20,13 @@ public sealed interface UpgradeRequest {
      * @param fallback the standby to keep on the old version; chosen when absent
      * @param noFallback keep none
      */
-    record Start(int to, Optional<InstanceId> fallback, boolean noFallback, boolean dryRun, boolean dropSlots)
+    record Start(
+            int to,
+            Optional<InstanceId> fallback,
+            boolean noFallback,
+            boolean dryRun,
+            boolean dropSlots,
+            UpgradeConsent consent)
             implements UpgradeRequest {}
 
     /** Give up the way back. */

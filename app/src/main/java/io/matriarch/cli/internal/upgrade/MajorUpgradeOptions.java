@@ -10,6 +10,8 @@ import io.matriarch.http.wire.MajorUpgradeRequest;
 import io.matriarch.http.wire.NoBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,19 @@ final class MajorUpgradeOptions {
     private boolean dropSlots;
 
     @Option(
+            names = "--reset-subscriptions",
+            description =
+                    "With --to: accept that subscriptions lose their positions, as they do from PostgreSQL 16 or older.")
+    private boolean resetSubscriptions;
+
+    @Option(
+            names = "--trust",
+            paramLabel = "ROLE",
+            description =
+                    "With --to: let this role's functions, operators and domains run as the superuser while the schema is restored. Can be repeated.")
+    private List<String> trusted = new ArrayList<>();
+
+    @Option(
             names = {"--finish", "--confirm"},
             description = "Finish a major upgrade: upgrade the fallback, and delete the old data directories.")
     private boolean confirm;
@@ -60,7 +75,7 @@ final class MajorUpgradeOptions {
     }
 
     private boolean hasDetails() {
-        return fallback != null || noFallback || dropSlots;
+        return fallback != null || noFallback || dropSlots || resetSubscriptions || !trusted.isEmpty();
     }
 
     /** Then a dry run is an operation too: the rehearsal. */
@@ -80,14 +95,16 @@ final class MajorUpgradeOptions {
                     Optional.ofNullable(fallback),
                     Optional.of(noFallback),
                     Optional.of(dryRun),
-                    Optional.of(dropSlots));
+                    Optional.of(dropSlots),
+                    Optional.of(resetSubscriptions).filter(given -> given),
+                    Optional.of(trusted).filter(some -> !some.isEmpty()));
             return dryRun
                     ? rehearse(command, server.post(noTerminate.on(path), request, AnswerBody.class))
                     : command.post(server, noTerminate.on(path), request, AnswerBody.class);
         }
         if (hasDetails()) {
             throw CliFailure.usage(
-                    "--fallback, --no-fallback and --drop-slots cannot be used with --confirm or --rollback");
+                    "--fallback, --no-fallback, --drop-slots, --reset-subscriptions and --trust cannot be used with --confirm or --rollback");
         }
         if (rollback) {
             command.requireConsent(

@@ -112,7 +112,14 @@ public final class MajorUpgradeDecider {
         var fallback = request.noFallback()
                 ? Optional.<InstanceId>empty()
                 : request.fallback().or(this::bestFallback);
-        var plan = new UpgradePlan(from.get(), request.to(), primary, fallback, request.dryRun(), request.dropSlots());
+        var plan = new UpgradePlan(
+                from.get(),
+                request.to(),
+                primary,
+                fallback,
+                request.dryRun(),
+                request.dropSlots(),
+                Optional.of(request.consent()));
         var contradictions = contradictions(plan, request);
         if (!contradictions.isEmpty()) {
             return new Decision.Refused(new Refusal.Contradiction(contradictions));

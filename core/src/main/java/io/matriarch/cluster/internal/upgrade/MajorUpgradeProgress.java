@@ -31,6 +31,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The next step of a major upgrade (docs/adr/0038-major-upgrades-link-on-every-member.md). This class has the phases in which the cluster
@@ -148,17 +150,22 @@ public final class MajorUpgradeProgress {
         }
         var slots = String.join(", ", result.get().lostSlots());
         if (plan.dryRun()) {
+            var conditions = Stream.concat(
+                            Stream.of(" with --drop-slots, losing the slots " + slots)
+                                    .filter(_ -> !slots.isEmpty()),
+                            result
+                                    .get()
+                                    .lostSubscriptions()
+                                    .map(lost -> " with --reset-subscriptions, losing the positions of "
+                                            + String.join(", ", lost))
+                                    .stream())
+                    .collect(Collectors.joining(", and"));
             return close(
                     true,
                     "dry run: the upgrade to PostgreSQL %s would work%s; nothing was changed"
-                            .formatted(
-                                    plan.to(), slots.isEmpty() ? "" : " with --drop-slots, losing the slots " + slots));
+                            .formatted(plan.to(), conditions));
         }
-        if (!slots.isEmpty() && !plan.dropSlots()) {
-            return refuse("these replication slots cannot carry over: %s; drop them, or accept that with --drop-slots"
-                    .formatted(slots));
-        }
-        return goOffline();
+        return plan.objectionTo(result.get()).map(this::refuse).orElseGet(this::goOffline);
     }
 
     private List<ClusterEvent> goOffline() {

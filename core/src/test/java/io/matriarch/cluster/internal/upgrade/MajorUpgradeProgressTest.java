@@ -31,6 +31,7 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.Periphery;
 import io.matriarch.protocol.upgrade.StepResult;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
@@ -48,7 +49,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class MajorUpgradeProgressTest {
 
-    private static final UpgradeRequest TO_18 = new UpgradeRequest.Start(18, Optional.empty(), false, false, false);
+    private static final UpgradeRequest TO_18 =
+            new UpgradeRequest.Start(18, Optional.empty(), false, false, false, UpgradeConsent.NONE);
 
     private static UpgradingAgents started(boolean quorum) {
         return new UpgradingAgents(quorum).ask(TO_18);
@@ -272,7 +274,8 @@ final class MajorUpgradeProgressTest {
 
     @Test
     void withoutAFallbackNoStandbyIsClonedFromAPrimaryThatDiffersFromAll() {
-        var agents = new UpgradingAgents(false).ask(new UpgradeRequest.Start(18, Optional.empty(), true, false, false));
+        var agents = new UpgradingAgents(false)
+                .ask(new UpgradeRequest.Start(18, Optional.empty(), true, false, false, UpgradeConsent.NONE));
         agents.mismatching.addAll(List.of("LINK 2", "LINK 3"));
 
         assertThat(agents.run().end().summary()).contains("no standby has the same files", "matriarch reinit");
@@ -458,11 +461,28 @@ final class MajorUpgradeProgressTest {
     }
 
     @Test
+    void subscriptionsThatLoseTheirPositionsNeedAConsentOfTheirOwn() {
+        for (var resets : List.of(false, true)) {
+            var agents = new UpgradingAgents(false)
+                    .ask(new UpgradeRequest.Start(
+                            18, Optional.empty(), false, false, true, new UpgradeConsent(List.of(), resets)));
+            agents.lostSubscriptions.add("feed in the database app");
+            agents.run();
+
+            assertThat(agents.newVersionStarted).isEqualTo(resets);
+            assertThat(agents.end()
+                            .summary()
+                            .contains("feed in the database app; drop them, or accept that with --reset-subscriptions"))
+                    .isEqualTo(!resets);
+        }
+    }
+
+    @Test
     void slotsThatCannotCarryOverAreNamedAndNeedConsent() {
         for (var request : List.of(
                 TO_18,
-                new UpgradeRequest.Start(18, Optional.empty(), false, true, false),
-                new UpgradeRequest.Start(18, Optional.empty(), false, false, true))) {
+                new UpgradeRequest.Start(18, Optional.empty(), false, true, false, UpgradeConsent.NONE),
+                new UpgradeRequest.Start(18, Optional.empty(), false, false, true, UpgradeConsent.NONE))) {
             var agents = new UpgradingAgents(false).ask(request);
             agents.lostSlots.add("feed (logical)");
             agents.run();
@@ -476,7 +496,7 @@ final class MajorUpgradeProgressTest {
     @Test
     void withoutAFallbackThereIsNothingToConfirm() {
         var agents = new UpgradingAgents(true)
-                .ask(new UpgradeRequest.Start(18, Optional.empty(), true, false, false))
+                .ask(new UpgradeRequest.Start(18, Optional.empty(), true, false, false, UpgradeConsent.NONE))
                 .run();
 
         assertThat(agents.data.values()).containsOnly(Data.NEW);
@@ -514,11 +534,18 @@ final class MajorUpgradeProgressTest {
     @Test
     void isRefusedWithReasons() {
         var scene = Scene.aCluster();
-        assertThat(refusal(scene, new UpgradeRequest.Start(15, Optional.empty(), false, false, false)))
+        assertThat(refusal(
+                        scene,
+                        new UpgradeRequest.Start(15, Optional.empty(), false, false, false, UpgradeConsent.NONE)))
                 .contains("already runs PostgreSQL 15");
-        assertThat(refusal(scene, new UpgradeRequest.Start(14, Optional.empty(), false, false, false)))
+        assertThat(refusal(
+                        scene,
+                        new UpgradeRequest.Start(14, Optional.empty(), false, false, false, UpgradeConsent.NONE)))
                 .contains("cannot downgrade");
-        assertThat(refusal(scene, new UpgradeRequest.Start(18, Optional.of(instance(1)), false, false, false)))
+        assertThat(refusal(
+                        scene,
+                        new UpgradeRequest.Start(
+                                18, Optional.of(instance(1)), false, false, false, UpgradeConsent.NONE)))
                 .contains("pg-test-1 cannot be the fallback");
         assertThat(refusal(scene.hostVanishes(2).etcdFallsSilent(), TO_18))
                 .contains("etcd is unreachable", "the agent of pg-test-2 is unreachable");

@@ -18,6 +18,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -27,6 +28,8 @@ import java.util.stream.Stream;
 public final class MajorUpgradeResource {
 
     private static final String PATH = "/v1/clusters/{name}/major-upgrade";
+
+    private static final int MOST_TRUSTED = 1_000;
 
     private MajorUpgradeResource() {}
 
@@ -111,7 +114,18 @@ public final class MajorUpgradeResource {
                 body.fallback().map(MajorUpgradeResource::instance),
                 noFallback,
                 body.dryRun().orElse(false),
-                body.dropSlots().orElse(false)));
+                body.dropSlots().orElse(false),
+                new UpgradeConsent(
+                        trusted(body.trust().orElse(List.of())),
+                        body.resetSubscriptions().orElse(false))));
+    }
+
+    private static List<String> trusted(List<String> roles) {
+        if (roles.size() > MOST_TRUSTED
+                || !roles.stream().allMatch(role -> role != null && role.matches("[^\\x00]{1,63}"))) {
+            throw Bodies.invalid("/trust", "expected at most %d names of roles".formatted(MOST_TRUSTED));
+        }
+        return roles;
     }
 
     private static InstanceId instance(String name) {

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.upgrade;
 
+import io.matriarch.agent.postgres.AgentSession;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.Programs;
@@ -10,6 +11,8 @@ import io.matriarch.agent.postgres.internal.directory.WalVolume;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.server.SuperuserSession;
 import io.matriarch.agent.postgres.internal.server.Tablespaces;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.NamedSetting;
@@ -116,14 +119,15 @@ public final class LocalUpgrade implements UpgradeSteps {
             this.order = order;
             this.settings = settings;
             this.directories = directories;
-            this.queries = new UpgradeQueries(home, settings, waiting.ticker());
+            this.queries =
+                    new UpgradeQueries(database -> Sql.Target.inside(home, settings, database), waiting.ticker());
         }
 
         StepResult run(Source archive) throws IOException {
             return switch (order.step()) {
                 case CHECK -> check();
                 case REHEARSE ->
-                    rehearsal().rehearse(serverSockets(), order.upgrade().value());
+                    rehearsal().rehearse(serverSockets(), order.upgrade().value(), order.trustedRoles());
                 case UPGRADE -> upgrade();
                 case VERIFY -> verify(archive);
                 case LINK -> link(archive);
@@ -167,7 +171,10 @@ public final class LocalUpgrade implements UpgradeSteps {
             var before = programs.controlData(home.data());
             directories.retireData();
             writeCheck().recordFiles();
+            var code = searchOldServer(programs);
+            code.requireNone(settings.instance().cluster(), order.to());
             programs.upgrade(
+                    order.to() >= FIRST_KEEPING_STATISTICS && code.readsStatistics(),
                     directories.jobs(),
                     UpgradeLockTable.of(name -> last.settings().getOrDefault(name, 0)));
             requireNoTransactionSince(before, programs);
@@ -181,6 +188,28 @@ public final class LocalUpgrade implements UpgradeSteps {
                     Files.size(archive),
                     UpgradeArchive.sha256(archive));
             return new StepResult(order.step(), Optional.empty(), notes, List.of(), Optional.of(made));
+        }
+
+        /** An owner can change its schema until the shutdown, so the server is started once more, for nobody else. */
+        private OwnersCode searchOldServer(UpgradePrograms programs) throws IOException {
+            var code = new OwnersCode(order.trustedRoles());
+            var socket = ServerFiles.socket(programs.sockets(), UpgradePrograms.PORT);
+            var options = SuperuserSession.CATALOG_ONLY + AgentSession.ofVersionIn(directories.old());
+            var old = new UpgradeQueries(
+                    database ->
+                            Sql.Target.copy(settings, socket, database, options).withoutFallbacks(),
+                    waiting.ticker());
+            programs.startOld();
+            try {
+                for (var database : old.databases()) {
+                    try (var session = old.session(database)) {
+                        session.ask(connection -> code.search(connection, database));
+                    }
+                }
+            } finally {
+                programs.stopOld();
+            }
+            return code;
         }
 
         private void archiveLastWal(UpgradePrograms programs) throws IOException {

@@ -117,19 +117,55 @@ final class UpgradePrograms {
                 List.of("--check", "--old-port=" + port, "--new-port=" + (port == PORT ? PORT + 1 : PORT)));
     }
 
-    /** Nothing is synced. */
-    void upgrade(int jobs, UpgradeLockTable locks) throws IOException {
+    /** As pg_upgrade starts it, in binary upgrade mode and on a private socket. */
+    void startOld() throws IOException {
         Files.writeString(directories.work().resolve("pg_hba.conf"), "local all all trust\n");
         Files.writeString(directories.work().resolve("pg_ident.conf"), "");
-        pgUpgrade(
-                directories.old(),
-                List.of(
-                        "--no-sync",
-                        "--jobs=" + jobs,
-                        "--new-options=-c max_locks_per_transaction=" + locks.locksForRestore(),
-                        "--old-port=" + PORT,
-                        "--new-port=" + PORT,
-                        "--old-options=" + OLD_SERVER_OPTIONS));
+        var socketDirectory = "'" + sockets.toString().replace("'", "'\\''") + "'";
+        var log = directories.work().resolve("old-server.log");
+        try {
+            controlOld(
+                    "start",
+                    "--log=" + log,
+                    "--options=-b -p %d -k %s -c listen_addresses= -c shared_buffers=32MB -c huge_pages=off -c max_slot_wal_keep_size=-1 %s"
+                            .formatted(PORT, socketDirectory, OLD_SERVER_OPTIONS));
+        } catch (IOException failed) {
+            throw Files.exists(log)
+                    ? new IOException(
+                            "the old server does not start: " + String.join("; ", UpgradeErrors.inFile(log)), failed)
+                    : failed;
+        }
+    }
+
+    /** The releases of August 2025 brought this option, and stopped a line break in an object's name from ending a comment of the dump. */
+    boolean dumpsSafely() throws IOException {
+        return output(List.of(fresh().of("pg_dump").toString(), "--help")).contains("--restrict-key");
+    }
+
+    void stopOld() throws IOException {
+        controlOld("stop", "--mode=fast");
+    }
+
+    private void controlOld(String... words) throws IOException {
+        output(Stream.concat(
+                        Stream.of(old.of("pg_ctl").toString(), "--wait", "--pgdata=" + directories.old()),
+                        Stream.of(words))
+                .toList());
+    }
+
+    /** After {@link #startOld} and {@link #stopOld}. Nothing is synced. */
+    void upgrade(boolean skipsStatistics, int jobs, UpgradeLockTable locks) throws IOException {
+        var options = new ArrayList<>(List.of(
+                "--no-sync",
+                "--jobs=" + jobs,
+                "--new-options=-c max_locks_per_transaction=" + locks.locksForRestore(),
+                "--old-port=" + PORT,
+                "--new-port=" + PORT,
+                "--old-options=" + OLD_SERVER_OPTIONS));
+        if (skipsStatistics) {
+            options.add("--no-statistics");
+        }
+        pgUpgrade(directories.old(), options);
         // Standbys take their least max_worker_processes and max_locks_per_transaction from pg_control.
         // Single-user mode puts the configured values back there, and starts no worker.
         run(

@@ -1,7 +1,5 @@
 package io.matriarch.agent.postgres.internal.upgrade;
 
-import io.matriarch.agent.postgres.PostgresServer;
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.runtime.Ticker;
@@ -13,9 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
-/** The SQL of a major upgrade, as the superuser on the running server. A failure is an {@link IOException}. */
-record UpgradeQueries(PostgresServer.Home home, ServerSettings settings, Ticker ticker) {
+/** The SQL of a major upgrade, as the superuser. A failure is an {@link IOException}. {@code targets} has one for each database. */
+record UpgradeQueries(Function<String, Sql.Target> targets, Ticker ticker) {
 
     private static final Duration LONGEST = Duration.ofHours(1);
 
@@ -45,11 +44,28 @@ record UpgradeQueries(PostgresServer.Home home, ServerSettings settings, Ticker 
 
     /** The first and the last column. */
     private List<List<String>> rows(String database, String text) throws IOException {
-        try (var sql = new Sql(() -> Sql.Target.inside(home, settings, database), ticker)) {
-            var answer = sql.ask(LONGEST, connection -> rows(connection, text));
+        try (var session = session(database)) {
+            return session.ask(connection -> rows(connection, text));
+        }
+    }
+
+    Session session(String database) {
+        return new Session(database, new Sql(() -> targets.apply(database), ticker));
+    }
+
+    /** One connection; a failure ends its use. */
+    record Session(String database, Sql sql) implements AutoCloseable {
+
+        <T> T ask(Sql.Question<T> question) throws IOException {
+            var answer = sql.ask(LONGEST, question);
             return answer.toOptional()
                     .orElseThrow(() -> new IOException(
                             "database %s: %s".formatted(database, UpgradeErrors.message(answer.problem()))));
+        }
+
+        @Override
+        public void close() {
+            sql.close();
         }
     }
 

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,9 +27,6 @@ final class UpgradeRehearsal {
 
     /** Before this version pg_upgrade carries no logical slot over. */
     private static final int FIRST_WITH_SLOT_MIGRATION = 17;
-
-    /** pg_dump keeps the locks that it has while it waits for another. */
-    private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(60);
 
     private final ServerSettings settings;
     private final UpgradeDirectories directories;
@@ -61,9 +57,14 @@ final class UpgradeRehearsal {
     StepResult check(List<String> warnings) throws IOException {
         var fresh = programs.fresh();
         var problems = new ArrayList<String>();
-        Stream.of("pg_upgrade", "pg_dumpall", "pg_ctl", "psql", "vacuumdb")
+        Stream.of("pg_upgrade", "pg_dump", "pg_dumpall", "pg_ctl", "psql", "vacuumdb")
                 .filter(program -> !Files.isExecutable(fresh.of(program)))
                 .forEach(program -> problems.add(fresh.of(program) + " is missing"));
+        if (problems.isEmpty() && !programs.dumpsSafely()) {
+            problems.add(
+                    "with %s, an owner can run any code as the superuser (CVE-2025-8715); install the latest minor release"
+                            .formatted(fresh.of("pg_dump")));
+        }
         var extensions = new TreeSet<String>();
         for (var database : queries.databases()) {
             extensions.addAll(queries.column(database, "SELECT extname FROM pg_catalog.pg_extension"));
@@ -98,7 +99,7 @@ final class UpgradeRehearsal {
     }
 
     /** On the primary. */
-    StepResult rehearse(Path serverSockets, String stamp) throws IOException {
+    StepResult rehearse(Path serverSockets, String stamp, List<String> trusted) throws IOException {
         directories.endPrograms();
         directories.delete(directories.fresh());
         directories.delete(directories.scratch());
@@ -113,11 +114,18 @@ final class UpgradeRehearsal {
         configure(directories.fresh(), parameters);
         store(added);
         programs.check(settings.cluster().port());
+        var code = new OwnersCode(trusted);
         try {
             programs.initdb(directories.scratch(), Optional.empty(), old.running());
             configure(directories.scratch(), parameters);
             requireBackupSupport();
-            restoreSchema(serverSockets);
+            var server = List.of(
+                    "--host=" + serverSockets,
+                    "--port=" + settings.cluster().port(),
+                    "--username=" + Configuration.SUPERUSER);
+            var scripts = new CheckedSchema(queries, programs, server, directories.scratch()).dump(code);
+            code.requireNone(settings.instance().cluster(), programs.fresh().major());
+            restoreSchema(scripts);
         } finally {
             directories.endPrograms();
             directories.delete(directories.scratch());
@@ -126,11 +134,19 @@ final class UpgradeRehearsal {
         programs.sync(directories.fresh());
         queries.execute(Configuration.SUPERUSER, "CHECKPOINT");
         archiving.requireWorking(queries, old.running());
-        var notes = new ArrayList<>(new UpgradeSubscriptions(queries, from).notesBefore());
+        var subscriptions = new UpgradeSubscriptions(queries, from);
+        var notes = new ArrayList<>(subscriptions.notesBefore());
         added.forEach((name, value) ->
                 notes.add("the new parameter %s will be %s on every member, unless pg_parameters sets it"
                         .formatted(name, value)));
-        return new StepResult(UpgradeStep.REHEARSE, Optional.empty(), notes, lostSlots, Optional.empty());
+        return new StepResult(
+                UpgradeStep.REHEARSE,
+                Optional.empty(),
+                notes,
+                lostSlots,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(subscriptions.losingPosition()));
     }
 
     private void planDumps(UpgradeSettings old) throws IOException {
@@ -214,23 +230,8 @@ final class UpgradeRehearsal {
     }
 
     /** Finds what {@code pg_upgrade --check} does not, such as a view on a catalog column that is gone. */
-    private void restoreSchema(Path serverSockets) throws IOException {
+    private void restoreSchema(List<CheckedSchema.Script> scripts) throws IOException {
         var scratch = directories.scratch();
-        var dump = new UpgradeSchemaDump(scratch.resolve("schema.sql"));
-        programs.run(
-                "pg_dumpall",
-                List.of(
-                        "--schema-only",
-                        "--no-role-passwords",
-                        "--no-tablespaces",
-                        "--no-subscriptions",
-                        "--lock-wait-timeout=" + LOCK_TIMEOUT.toMillis(),
-                        "--no-sync",
-                        "--host=" + serverSockets,
-                        "--port=" + settings.cluster().port(),
-                        "--username=" + Configuration.SUPERUSER,
-                        "--file=" + dump.file()));
-        dump.skipSuperuser();
         Files.write(
                 scratch.resolve("postgresql.conf"),
                 List.of(
@@ -251,11 +252,19 @@ final class UpgradeRehearsal {
                             "the new version does not start: " + String.join("; ", UpgradeErrors.inFile(log)), failed)
                     : failed;
         }
+        for (var script : scripts) {
+            restore(script.database(), script.dump());
+        }
+        programs.run("pg_ctl", List.of("stop", "--wait", "--mode=immediate", "--pgdata=" + scratch));
+    }
+
+    private void restore(String database, UpgradeSchemaDump dump) throws IOException {
         try {
             programs.run(
                     "psql",
                     List.of(
                             "--no-psqlrc",
+                            "--dbname=" + database,
                             "--quiet",
                             "--set=VERBOSITY=terse",
                             "--set=ON_ERROR_STOP=1",
@@ -273,6 +282,5 @@ final class UpgradeRehearsal {
                                     dump.objectIn(error).map(" (%s)"::formatted).orElse("")),
                     failed);
         }
-        programs.run("pg_ctl", List.of("stop", "--wait", "--mode=immediate", "--pgdata=" + scratch));
     }
 }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The script that pg_dumpall writes for a rehearsal. It can have any size, and each database in it its own encoding. */
+/** A script that pg_dump or pg_dumpall writes for a rehearsal. It can have any size and encoding. */
 record UpgradeSchemaDump(Path file) {
 
     private static final String CREATE_SUPERUSER = "\nCREATE ROLE " + Configuration.SUPERUSER + ";\n";

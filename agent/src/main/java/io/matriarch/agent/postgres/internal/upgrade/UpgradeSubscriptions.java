@@ -20,6 +20,10 @@ record UpgradeSubscriptions(UpgradeQueries queries, int from) {
                         : "will keep its state and position; after a rollback its tables have to be copied again");
     }
 
+    List<String> losingPosition() throws IOException {
+        return from < FIRST_KEEPING_STATE ? queries.column(Configuration.SUPERUSER, NAMES) : List.of();
+    }
+
     List<String> notesAfter() throws IOException {
         return notes(
                 from < FIRST_KEEPING_STATE
