@@ -8,6 +8,7 @@ LAB_PG_PARAMETERS=${LAB_PG_PARAMETERS:-}     # Matriarch and Patroni: PostgreSQL
 LAB_DISK_GB=${LAB_DISK_GB:-}                 # Matriarch: each instance gets its own file system of this size (disk.sh)
 LAB_BACKUP_GB=${LAB_BACKUP_GB:-}             # Matriarch: enables pgBackRest, with a shared repository of this size
 LAB_BACKUP_OPTIONS=${LAB_BACKUP_OPTIONS:-}   # Matriarch: more options of that repository, as "name: value, name: value"
+LAB_BACKUP_LOCAL=${LAB_BACKUP_LOCAL:-}       # Matriarch: that repository is in each instance's directory instead
 LAB_RETENTION=${LAB_RETENTION:-2}            # Matriarch: the full backups that it keeps
 LAB_IN_MEMORY=${LAB_IN_MEMORY:-}             # Matriarch: all disks are tmpfs, and each host has its own at LAB_DIR/volume
 LAB_PROGRAMS=${LAB_PROGRAMS:-}               # Matriarch: a directory that comes first on the hosts' PATH

@@ -95,9 +95,11 @@ C
     if [ -z "$LAB_BACKUP_GB" ]; then
         echo "        pgbackrest_enabled: false"
     else
+        local path="path: $D/backups, "
+        [ -z "$LAB_BACKUP_LOCAL" ] || path=
         cat <<C
         pgbackrest_method: local
-        pgbackrest_repo: { local: { path: $D/backups, retention_full: $LAB_RETENTION${LAB_BACKUP_OPTIONS:+, $LAB_BACKUP_OPTIONS} } }
+        pgbackrest_repo: { local: { ${path}retention_full: $LAB_RETENTION${LAB_BACKUP_OPTIONS:+, $LAB_BACKUP_OPTIONS} } }
         pgbackrest_init_backup: false
 C
     fi

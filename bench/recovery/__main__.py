@@ -14,11 +14,12 @@ from recovery import copying, loaded, replay
 from recovery.cluster import Cluster
 from recovery.figures import Figures
 
-PARTS = dict.fromkeys(["backup", "restore", "archive", "drill", "replay"])
+PARTS = dict.fromkeys(["backup", "restore", "archive", "drill", "mirror", "replay"])
 
 DESCRIPTION = """\
 Times `matriarch backup` and `matriarch restore` beside pgBackRest by hand, watches the WAL archive under pgbench, and
-compares the primary's TPS with and without a drill. lab/README.md defines the figures. Needs root."""
+compares the primary's TPS with and without a drill, and with and without mirrors. lab/README.md defines the figures.
+Needs root."""
 EXAMPLES = """\
 examples:
   bench/backups                                     2 GB
@@ -29,7 +30,7 @@ def options() -> argparse.Namespace:
     parser = new_parser("bench/backups", DESCRIPTION, EXAMPLES, scale=137)
     add = parser.add_argument
     add("--only", type=chosen_of(PARTS), default=list(PARTS), metavar="LIST", help=f"of {', '.join(PARTS)}")
-    add("--runs", type=at_least(1), default=3, metavar="N", help="backups and restores on each side (default 3)")
+    add("--runs", type=at_least(1), default=3, metavar="N", help="backups, restores, mirrors: runs (default 3)")
     add("--drills", type=at_least(1), default=2, metavar="N", help="drills (default 2)")
     add("--seconds", type=at_least(1), default=30, metavar="N", help="of each load without a drill (default 30)")
     add("--baseline", type=Path, metavar="JAR", help="another build, whose replay is measured too")
@@ -38,7 +39,7 @@ def options() -> argparse.Namespace:
 
 
 def measure(cluster: Cluster, asked: argparse.Namespace) -> Iterator[tuple[str, Figures]]:
-    if set(asked.only) - {"drill", "replay"}:
+    if set(asked.only) - {"drill", "mirror", "replay"}:
         cluster.build(members=1)
     if "backup" in asked.only:
         yield "backup", copying.backup(cluster, asked.runs)
@@ -49,6 +50,9 @@ def measure(cluster: Cluster, asked: argparse.Namespace) -> Iterator[tuple[str, 
     if "drill" in asked.only:
         cluster.build(members=2)
         yield "drill", loaded.drill(cluster, asked.drills, asked.seconds)
+    if "mirror" in asked.only:
+        cluster.build(members=3, mirrored=True)
+        yield "mirror", loaded.mirror(cluster, asked.runs, asked.seconds)
     if "replay" in asked.only:
         yield "replay", replay.replay(cluster, asked.runs)
 

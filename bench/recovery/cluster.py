@@ -28,14 +28,15 @@ class Cluster:
     scale: int
     clients: int
 
-    def build(self, members: int) -> None:
+    def build(self, members: int, *, mirrored: bool = False) -> None:
         say(f"building a cluster of {members} with pgbench scale {self.scale}")
         hosts = self.hosts
         hosts.down()
         hosts.hosts = [str(number + 1) for number in range(members)]
         hosts.environment["LAB_HOSTS"] = " ".join(hosts.hosts)
         hosts.environment["LAB_BACKUP_GB"] = str(8 + self.scale // 10)
-        hosts.environment["LAB_BACKUP_OPTIONS"] = "bundle: y"
+        hosts.environment["LAB_BACKUP_OPTIONS"] = "bundle: y, mirror: true" if mirrored else "bundle: y"
+        hosts.environment["LAB_BACKUP_LOCAL"] = "1" if mirrored else ""
         hosts.set_parameters({"shared_buffers": "256MB", "max_wal_size": "4GB"})
         hosts.build(SYSTEMS["matriarch-async"])
         self.call(hosts.client("pgbench", "1", "--initialize", "--quiet", f"--scale={self.scale}"))

@@ -118,6 +118,24 @@ export interface Backup {
   wal_stop: string;
 }
 
+/** Which hosts have the backups of a repository that is a directory on each. */
+export interface BackupCopies {
+  /** How many reachable ones have a backup with its WAL: the primary's, and each mirror that has been complete. */
+  hosts: number;
+  /** Of the promotable standbys. */
+  mirrors: BackupMirror[];
+}
+
+/** One standby's mirror. */
+export interface BackupMirror {
+  instance: InstanceId;
+  /** `current` if it has had all that the primary has within the last 75 s; `unknown` if its agent has not said, or is unreachable. */
+  state: "current" | "behind" | "unknown";
+  /** Of one that is behind: since it last had everything; absent if it never had. */
+  age_seconds?: number;
+  problem?: string;
+}
+
 /** A backup to take. */
 export interface BackupRequest {
   /** Backup type: full, differential or incremental (default: `incr`). */
@@ -149,6 +167,8 @@ export interface BranchRequest {
   port?: number;
   /** Answer with the plan, and start nothing. */
   dryRun?: boolean;
+  /** Go on although a database is invalid at the target (default: false). */
+  acceptInvalidDatabases?: boolean;
 }
 
 /** The CA as its clients need it. */
@@ -541,6 +561,10 @@ export interface MajorUpgradeRequest {
   dryRun?: boolean;
   /** Accept the loss of the replication slots that cannot carry over. */
   dropSlots?: boolean;
+  /** Accept that subscriptions lose their positions. */
+  resetSubscriptions?: boolean;
+  /** The roles whose code may run as the superuser while the schema is restored. */
+  trust?: string[];
 }
 
 /** The options of a minor upgrade. */
@@ -702,6 +726,8 @@ export interface Recovery {
   problems: string[];
   /** How many older backups a repository has that are not listed; absent if none. */
   omitted?: number;
+  /** Absent unless the repository is a directory on each host. */
+  copies?: BackupCopies;
 }
 
 /** The options of a release; both are false by default. */
@@ -1110,6 +1136,7 @@ export interface ReplayedJobResultRestored {
   walBytes: number;
   copying: string;
   replaying: string;
+  reached?: string;
 }
 
 export interface ReplayedLeadership {
@@ -1381,6 +1408,7 @@ export interface ReplayedRestoration {
   timeline?: number;
   exclusive: boolean;
   source?: ReplayedRestorationSource;
+  acceptsInvalid?: boolean;
 }
 
 export interface ReplayedRestorationSource {
@@ -1556,6 +1584,7 @@ export interface ReplayedStepResult {
   lostSlots: string[];
   upgraded?: ReplayedUpgradedData;
   mismatchKind?: ReplayedDataMismatch;
+  lostSubscriptions?: string[];
 }
 
 export interface ReplayedSuspicion {
@@ -1581,6 +1610,11 @@ export interface ReplayedTuningSpec {
 
 export type ReplayedTuningSpecKind = "oltp" | "olap" | "crit" | "tiny";
 
+export interface ReplayedUpgradeConsent {
+  trusted: string[];
+  resetSubscriptions: boolean;
+}
+
 export type ReplayedUpgradePhase = "CHECKING" | "REHEARSING" | "STOPPING" | "UPGRADING" | "LINKING" | "STARTING" | "ANALYZING" | "EXTENSIONS" | "BACKUP" | "UNCONFIRMED" | "CONFIRMING" | "ABORTING" | "ROLLING_BACK" | "RESTARTING" | "CLOSING";
 
 export interface ReplayedUpgradePlan {
@@ -1590,6 +1624,7 @@ export interface ReplayedUpgradePlan {
   fallback?: InstanceId;
   dryRun: boolean;
   dropSlots: boolean;
+  consent?: ReplayedUpgradeConsent;
 }
 
 export type ReplayedUpgradeStep = "CHECK" | "REHEARSE" | "UPGRADE" | "VERIFY" | "LINK" | "DISCARD" | "UNDO" | "SET_ASIDE" | "ANALYZE" | "EXTENSIONS" | "CLEAN";
@@ -1690,6 +1725,8 @@ export interface RestoreRequest {
   exclusive?: boolean;
   /** Instance to restore on (default: one that has backups, preferably the primary). */
   instance?: string;
+  /** Go on although a database is invalid at the target (default: false). */
+  acceptInvalidDatabases?: boolean;
 }
 
 /** What would happen if the primary's host were lost now. */
@@ -1718,6 +1755,8 @@ export interface Risk {
   site?: SiteSummary;
   /** What else would or might be lost, such as unlogged tables; absent if there is nothing. */
   loss_notes?: string[];
+  /** Absent unless the repository is a directory on each host. */
+  backup_copies?: BackupCopies;
 }
 
 /** What a caller of the API may do. Each role includes those before it. */

@@ -135,7 +135,12 @@ final class Archiving {
     static void ended(Turn turn, long id, Outcome outcome) {
         turn.archive.job().filter(job -> job.isAt(id)).ifPresent(job -> {
             turn.archive = turn.archive.over();
-            end(turn, job.operation(), ServerTasks.failure(outcome));
+            PersistentState.taskEnded(
+                    turn,
+                    new AgentReport.Outcome(
+                            job.operation(),
+                            ServerTasks.failure(outcome),
+                            job.progress().flatMap(Progress::recovered)));
         });
     }
 

@@ -182,7 +182,7 @@ final class RepairProgress {
 
     /** @param timedOut whether the outcome is unknown */
     static void failed(Turn turn, ServerWork work, String why, boolean timedOut) {
-        var reason = ServerTasks.reason(work, why);
+        var reason = ServerTasks.reason(turn, work, why);
         switch (work) {
             case ServerWork.StartPrimary _, ServerWork.StartStandby _, ServerWork.StartAlone _ -> {
                 fail(turn, reason, LONGEST_FOR_CHEAP);

@@ -240,7 +240,8 @@ final class Reporting {
                 .count()
                 .or(turn.duty::busy)
                 .or(turn.duty::side)
-                .flatMap(Reporting::activity)
+                .flatMap(busy ->
+                        activity(busy, turn.config.settings().inside().origin().isPresent()))
                 .or(() -> ofRepository(turn));
         var conditions = HandsOff.told(turn, activity.isPresent());
         return new AgentReport(
@@ -328,9 +329,9 @@ final class Reporting {
                         .toList();
     }
 
-    private static Optional<Activity> activity(Busy busy) {
+    private static Optional<Activity> activity(Busy busy, boolean isRestored) {
         var what = switch (busy.work()) {
-            case ServerWork.Initialize _ -> Optional.of("initdb");
+            case ServerWork.Initialize _ -> Optional.of(isRestored ? "restore" : "initdb");
             case ServerWork.FindEndOfWal _ -> Optional.of(Activity.FINDING_END_OF_WAL);
             case ServerWork.Clone _ -> Optional.of("clone");
             case ServerWork.Rewind _ -> Optional.of("rewind");
@@ -356,7 +357,11 @@ final class Reporting {
 
     private static Activity activity(
             String what, @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Progress> progress) {
-        return new Activity(what, progress.map(Progress::doneBytes), progress.flatMap(Progress::totalBytes));
+        return new Activity(
+                what,
+                progress.map(Progress::doneBytes),
+                progress.flatMap(Progress::totalBytes),
+                progress.flatMap(Progress::recovered));
     }
 
     private static PostgresReport postgres(Turn turn) {

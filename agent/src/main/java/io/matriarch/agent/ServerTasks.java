@@ -1,8 +1,10 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.protocol.agent.AgentReport;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -76,6 +78,16 @@ final class ServerTasks {
     }
 
     private static void workEnded(Turn turn, ServerWork work, WorkResult result) {
+        if (work instanceof ServerWork.Initialize && result instanceof WorkResult.Plain(Outcome.Done _)) {
+            turn.duty
+                    .busy()
+                    .flatMap(AgentState.Busy::progress)
+                    .flatMap(PostgresServer.Progress::recovered)
+                    .ifPresent(recovered -> PersistentState.taskEnded(
+                            turn,
+                            new AgentReport.Outcome(
+                                    AgentReport.Outcome.FIRST, Optional.empty(), Optional.of(recovered))));
+        }
         turn.duty = turn.duty.end(work);
         if (work.startsProcess() && turn.duty.kill().isPresent()) {
             // That kill may have run before there was a process, so its result proves nothing.
@@ -137,7 +149,7 @@ final class ServerTasks {
         } else if (work instanceof ServerWork.Count) {
             turn.duty = turn.duty.counting(Optional.empty(), turn.in(RepairProgress.COUNT_AGAIN));
         }
-        ServerNews.failed(turn, work, reason(work, failure.get()));
+        ServerNews.failed(turn, work, reason(turn, work, failure.get()));
         RepairProgress.failed(turn, work, failure.get(), outcome instanceof Outcome.TimedOut);
     }
 
@@ -151,8 +163,10 @@ final class ServerTasks {
     }
 
     /** The failure with the name of the work, for reports. */
-    static String reason(ServerWork work, String why) {
-        return describe(work) + " failed: " + why;
+    static String reason(Turn turn, ServerWork work, String why) {
+        var restores = work instanceof ServerWork.Initialize
+                && turn.config.settings().inside().origin().isPresent();
+        return (restores ? "the recovery of pg_pitr" : describe(work)) + " failed: " + why;
     }
 
     private static String describe(ServerWork work) {

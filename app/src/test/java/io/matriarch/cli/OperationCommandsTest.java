@@ -11,6 +11,7 @@ import io.matriarch.http.TestApi;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.runtime.Ticker;
@@ -73,8 +74,8 @@ final class OperationCommandsTest {
 
     @Test
     void anAbortSucceedsWhenTheOperationHasEndedAsFailed() throws Exception {
-        cluster.commanded(
-                new ClusterCommand.UpgradeMajor(new UpgradeRequest.Start(18, Optional.empty(), false, false, false)));
+        cluster.commanded(new ClusterCommand.UpgradeMajor(
+                new UpgradeRequest.Start(18, Optional.empty(), false, false, false, UpgradeConsent.NONE)));
         serve();
 
         var result = matriarch(ADMIN, "abort", "pg-test", "--output", "json");

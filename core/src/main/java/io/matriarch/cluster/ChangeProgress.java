@@ -117,7 +117,12 @@ final class ChangeProgress {
                             change.to(),
                             server.system().get(),
                             server.timeline().get(),
-                            now))
+                            now,
+                            leads.get()
+                                    .outcomeOf(AgentReport.Outcome.FIRST)
+                                    .flatMap(AgentReport.Outcome::recovered)
+                                    .filter(_ ->
+                                            state.settings().inside().origin().isPresent())))
                     : Reaction.none();
         }
         return change.epoch().isBefore(seen.recordedEpoch())

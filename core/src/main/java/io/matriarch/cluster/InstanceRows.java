@@ -255,7 +255,7 @@ final class InstanceRows {
 
     private static Optional<String> note(ClusterState state, NodeView node) {
         var beingBuilt = isBeingBuilt(state, node);
-        var activity = node.report().flatMap(AgentReport::activity).map(InstanceRows::describe);
+        var activity = node.report().flatMap(AgentReport::activity).map(AgentReport.Activity::sentence);
         var ailment = storage(state, node)
                 .or(() -> node.report()
                         .flatMap(AgentReport::ailment)
@@ -293,7 +293,7 @@ final class InstanceRows {
                                 .damage()
                                 .map(damage -> damage.sentence()
                                         + report.activity()
-                                                .map(InstanceRows::describe)
+                                                .map(AgentReport.Activity::sentence)
                                                 .or(report::obstacle)
                                                 .map("; %s"::formatted)
                                                 .orElse(""))));
@@ -331,16 +331,6 @@ final class InstanceRows {
                 .flatMap(CatalogReport::note)
                 .ifPresent(troubles::add);
         return troubles.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", troubles));
-    }
-
-    private static String describe(AgentReport.Activity activity) {
-        var done = activity.doneBytes()
-                .map(bytes -> " %d MiB".formatted(bytes >> 20))
-                .orElse("");
-        var total = activity.totalBytes()
-                .map(bytes -> " of %d MiB".formatted(bytes >> 20))
-                .orElse("");
-        return activity.what() + done + total;
     }
 
     private static List<String> messages(NodeView node, boolean advice) {

@@ -106,7 +106,17 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
                         .isPresent();
         return isRestored && context.seen().key() instanceof LeaderKey.Unknown(var why)
                 ? "etcd, because %s needs the leader key to start on the restored data: %s".formatted(instance, why)
-                : "%s to finish the %s".formatted(instance, task.kind().word());
+                : "%s to finish the %s%s"
+                        .formatted(
+                                instance,
+                                task.kind().word(),
+                                context.seen()
+                                        .node(instance)
+                                        .report()
+                                        .flatMap(AgentReport::activity)
+                                        .filter(activity -> activity.recovered().isPresent())
+                                        .map(activity -> " (%s)".formatted(activity.sentence()))
+                                        .orElse(""));
     }
 
     /** Of a restart that has not been sent. */

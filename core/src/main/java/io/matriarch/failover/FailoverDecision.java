@@ -1,5 +1,6 @@
 package io.matriarch.failover;
 
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.Leadership;
@@ -159,7 +160,13 @@ public final class FailoverDecision {
         var restoration = task.restoration().orElseThrow();
         var choice = new Assessment.Promote(
                 instance,
-                "point-in-time recovery to " + restoration.sentence(),
+                "point-in-time recovery to " + restoration.sentence()
+                        + seen.node(instance)
+                                .report()
+                                .flatMap(report -> report.outcomeOf(task.operation()))
+                                .flatMap(AgentReport.Outcome::recovered)
+                                .map(data -> "; the data are from " + data.sentence())
+                                .orElse(""),
                 List.of(new Evidence.OrderedByOperator(false, task.startedAt())),
                 List.of(),
                 standbysUnder(instance),

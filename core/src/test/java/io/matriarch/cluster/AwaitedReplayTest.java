@@ -16,6 +16,7 @@ import io.matriarch.protocol.internal.drain.DrainOrder;
 import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.protocol.spec.ZonePolicy;
 import io.matriarch.protocol.upgrade.StepResult;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
@@ -154,8 +155,8 @@ class AwaitedReplayTest {
     }
 
     private UpgradingAgents upgradeUntil(UpgradePhase phase) {
-        var agents =
-                new UpgradingAgents(false).ask(new UpgradeRequest.Start(18, Optional.empty(), false, false, false));
+        var agents = new UpgradingAgents(false)
+                .ask(new UpgradeRequest.Start(18, Optional.empty(), false, false, false, UpgradeConsent.NONE));
         scene = agents.scene;
         return agents.runUntil(() -> agents.phase().equals(Optional.of(phase)));
     }

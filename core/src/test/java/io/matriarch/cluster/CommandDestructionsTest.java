@@ -17,6 +17,7 @@ import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.spec.UpstreamSpec;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
@@ -33,7 +34,7 @@ final class CommandDestructionsTest {
     private final ModelCluster cluster = ModelCluster.managed(true);
 
     private static UpgradeRequest to18(boolean rehearsal) {
-        return new UpgradeRequest.Start(18, Optional.empty(), false, rehearsal, false);
+        return new UpgradeRequest.Start(18, Optional.empty(), false, rehearsal, false, UpgradeConsent.NONE);
     }
 
     private static Optional<List<Destruction>> destroys(

@@ -274,7 +274,8 @@ final class IntegrityDecisionsTest {
                         Optional.empty(),
                         Optional.empty(),
                         false,
-                        old.map(system -> new Restoration.Source(system, 14)))));
+                        old.map(system -> new Restoration.Source(system, 14)),
+                        Optional.empty())));
         scene.workEnded(
                         2,
                         scene.state()

@@ -32,6 +32,7 @@ import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RestartScope;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.testing.Scene;
@@ -44,7 +45,8 @@ import org.junit.jupiter.api.Test;
 /** Operations in quorum mode with {@code pg_sync_strict: false}. */
 final class NonStrictOperationsTest {
     private static final String AHEAD = "0/3000100";
-    private static final UpgradeRequest TO_18 = new UpgradeRequest.Start(18, Optional.empty(), false, false, false);
+    private static final UpgradeRequest TO_18 =
+            new UpgradeRequest.Start(18, Optional.empty(), false, false, false, UpgradeConsent.NONE);
     private static final HostOrder DRAIN =
             new HostOrder(new OperationId("drain"), Optional.empty(), Optional.empty(), false);
 
@@ -99,7 +101,7 @@ final class NonStrictOperationsTest {
         var agents = new UpgradingAgents(true);
         synchronous(notStrict(agents.scene), 3);
         agents.mismatching.add("VERIFY 3");
-        agents.ask(new UpgradeRequest.Start(18, Optional.of(instance(3)), false, false, false))
+        agents.ask(new UpgradeRequest.Start(18, Optional.of(instance(3)), false, false, false, UpgradeConsent.NONE))
                 .run();
 
         assertThat(agents.end().summary()).contains("pg-test-3 will be cloned");

@@ -24,6 +24,7 @@ import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.testing.Scene;
@@ -47,8 +48,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class OperationWalkTest {
 
     private static final Duration WRITES_ARE_BACK = Duration.ofSeconds(60);
-    private static final ClusterCommand UPGRADE =
-            new ClusterCommand.UpgradeMajor(new UpgradeRequest.Start(18, Optional.empty(), false, false, false));
+    private static final ClusterCommand UPGRADE = new ClusterCommand.UpgradeMajor(
+            new UpgradeRequest.Start(18, Optional.empty(), false, false, false, UpgradeConsent.NONE));
     private static final ClusterCommand CONFIRM = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm());
     private static final ClusterCommand ROLLBACK = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());
     private static final ClusterCommand ABORT = new ClusterCommand.Abort(Optional.empty(), false);

@@ -9,6 +9,7 @@ import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
@@ -18,7 +19,8 @@ import org.junit.jupiter.api.Test;
 /** Rollbacks of a major upgrade with a second fault. pg-test-3 is the fallback. */
 final class RollbackExitsTest {
 
-    private static final UpgradeRequest TO_18 = new UpgradeRequest.Start(18, Optional.empty(), false, false, false);
+    private static final UpgradeRequest TO_18 =
+            new UpgradeRequest.Start(18, Optional.empty(), false, false, false, UpgradeConsent.NONE);
     private static final ClusterCommand FORCE = new ClusterCommand.Abort(Optional.of("upgrade"), true);
     private static final Duration MINUTE = Duration.ofMinutes(1);
 

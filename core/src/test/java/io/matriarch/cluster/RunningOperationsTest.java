@@ -17,6 +17,7 @@ import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import java.time.Duration;
@@ -30,7 +31,8 @@ final class RunningOperationsTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final ClusterCommand RESTORE =
             new ClusterCommand.Restore(Optional.empty(), Restoration.to(new RecoveryTarget.EndOfWal()));
-    private static final UpgradeRequest TO_18 = new UpgradeRequest.Start(18, Optional.empty(), false, false, false);
+    private static final UpgradeRequest TO_18 =
+            new UpgradeRequest.Start(18, Optional.empty(), false, false, false, UpgradeConsent.NONE);
     private static final ClusterCommand UPGRADE = new ClusterCommand.UpgradeMajor(TO_18);
     private static final ClusterCommand ROLLBACK = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());
 

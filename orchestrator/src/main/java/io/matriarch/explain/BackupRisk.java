@@ -18,6 +18,10 @@ final class BackupRisk {
     /** A new cluster takes its first backup by itself. An older one has lost its backups, such as with a replaced host. */
     private static final Duration FIRST_BACKUP = Duration.ofHours(1);
 
+    /** For the standbys to find the first backup, and to report it. */
+    private static final Duration MIRRORED = Duration.ofSeconds(90);
+
+    private static final Duration OLD_MIRROR = Duration.ofHours(1);
     private static final Duration OLD_WITHOUT_SCHEDULE = Duration.ofDays(7);
 
     private BackupRisk() {}
@@ -51,6 +55,33 @@ final class BackupRisk {
                 .ifPresent(end -> findings.add(Risk.Finding.warning(
                         "backup-old",
                         "the newest backup is %s old".formatted(Amounts.duration(Duration.between(end, now))))));
+        BackupCopies.of(view, now).ifPresent(copies -> findings.addAll(ofCopies(copies, declared.get(), own, now)));
+        return findings;
+    }
+
+    private static List<Risk.Finding> ofCopies(
+            BackupCopies copies, BackupSpec declared, ArchiveReport ofPrimary, Instant now) {
+        var findings = new ArrayList<Risk.Finding>();
+        if (ofPrimary.backups().stream()
+                .noneMatch(backup -> backup.endedAt().plus(MIRRORED).isBefore(now))) {
+            return findings;
+        }
+        if (copies.hosts() == 1 && declared.repositories() == 1) {
+            findings.add(Risk.Finding.warning(
+                    "backups-on-one-host",
+                    "all backups and their WAL would be lost with the primary's host; %s, or declare a repository elsewhere (pgbackrest_repo)"
+                            .formatted(
+                                    copies.mirrors().isEmpty()
+                                            ? "have a promotable standby mirror them"
+                                            : "let a mirror complete")));
+        }
+        copies.mirrors().stream()
+                .filter(mirror -> mirror.problem().isPresent()
+                        || mirror.ageSeconds()
+                                .filter(age -> age > OLD_MIRROR.toSeconds())
+                                .isPresent())
+                .forEach(mirror -> findings.add(
+                        Risk.Finding.warning("mirror-behind", "the mirror of the backups on " + mirror.sentence())));
         return findings;
     }
 

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param findings the most severe first
  * @param candidates empty in the list of all clusters
  * @param lossNotes what else would or might be lost, such as unlogged tables; absent if there is nothing
+ * @param backupCopies absent unless the repository is a directory on each host
  */
 @Schema("Risk")
 @JsonNaming(SnakeCaseStrategy.class)
@@ -44,41 +45,8 @@ public record Risk(
         List<DecisionReport.Candidate> candidates,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Proof> lastProof,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteSummary> site,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> lossNotes) {
-
-    /** Without notes on the loss. */
-    public Risk(
-            String cluster,
-            String level,
-            Optional<String> primary,
-            Optional<String> successor,
-            List<String> ties,
-            Optional<Double> outageSeconds,
-            Optional<Long> lossBytes,
-            Optional<Long> lossAtMostBytes,
-            Optional<Long> rtoSeconds,
-            Optional<Long> rpoBytes,
-            List<Finding> findings,
-            List<DecisionReport.Candidate> candidates,
-            Optional<Proof> lastProof,
-            Optional<SiteSummary> site) {
-        this(
-                cluster,
-                level,
-                primary,
-                successor,
-                ties,
-                outageSeconds,
-                lossBytes,
-                lossAtMostBytes,
-                rtoSeconds,
-                rpoBytes,
-                findings,
-                candidates,
-                lastProof,
-                site,
-                Optional.empty());
-    }
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> lossNotes,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BackupCopies> backupCopies) {
 
     /** Without a drill and another site. */
     public Risk(
@@ -107,6 +75,8 @@ public record Risk(
                 rpoBytes,
                 findings,
                 candidates,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -195,6 +165,7 @@ public record Risk(
                 List.of(),
                 lastProof,
                 site,
-                lossNotes);
+                lossNotes,
+                backupCopies);
     }
 }

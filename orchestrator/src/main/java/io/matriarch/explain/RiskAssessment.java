@@ -130,7 +130,8 @@ public final class RiskAssessment {
                         .candidates(),
                 integrity.proof(),
                 live.site().map(SiteSummary::of),
-                Optional.of(durability.notes()).filter(notes -> !notes.isEmpty()));
+                Optional.of(durability.notes()).filter(notes -> !notes.isEmpty()),
+                BackupCopies.of(view, live.at()));
     }
 
     private void findConditions() {

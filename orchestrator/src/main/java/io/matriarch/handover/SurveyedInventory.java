@@ -289,7 +289,7 @@ final class SurveyedInventory {
                         "pgbouncer_exporter_enabled",
                         "pg_etcd_compaction")
                 .forEach(key -> node.put(key, false));
-        ChangedDefaults.ALL.stream()
+        ChangedDefaults.OF_SERVERS.stream()
                 .filter(change -> !node.has(change.key()))
                 .forEach(change -> node.set(
                         change.key(),

@@ -14,6 +14,7 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.util.ArrayList;
 import java.util.List;
@@ -216,6 +217,11 @@ public final class SurveyingPlanner implements HandoverPlanner {
                     "Matriarch's HAProxy, PgBouncer and virtual IP are no longer managed; move their clients to port %d first"
                             .formatted(settings.port()));
         }
+        around.metrics()
+                .flatMap(MetricsSpec::postgresPort)
+                .ifPresent(port -> notes.add(
+                        "port %d closes with the agent where postgres_exporter is 0.12 or later; run an exporter of your own"
+                                .formatted(port)));
         if (toPatroni) {
             notes.add("pg_hba.conf becomes what it was before the adoption");
         }

@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -37,14 +36,8 @@ public record Inventory(
 
     /** With the defaults that depend on whether a cluster is among {@code current}. */
     public Inventory withDefaults(Map<ClusterName, ClusterState> current) {
-        return withDefaults(current, Set.of());
-    }
-
-    /** The same, with no default retention for the clusters whose existing backups it would expire. */
-    public Inventory withDefaults(Map<ClusterName, ClusterState> current, Set<ClusterName> wouldExpire) {
         return PoolNotices.added(
-                TlsDefaults.decided(
-                        UnsaidBackups.decided(SitePairs.inForce(this, current), current, wouldExpire), current),
+                TlsDefaults.decided(UnsaidBackups.decided(SitePairs.inForce(this, current), current), current),
                 current);
     }
 }

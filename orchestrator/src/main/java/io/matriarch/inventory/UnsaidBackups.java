@@ -3,15 +3,15 @@ package io.matriarch.inventory;
 import io.matriarch.inventory.InventoryNotice.Kind;
 import io.matriarch.inventory.internal.backup.BackupReader;
 import io.matriarch.inventory.internal.backup.DeclaredBackups;
-import io.matriarch.inventory.internal.backup.DefaultRetention;
+import io.matriarch.inventory.internal.defaults.ChangedDefaults;
 import io.matriarch.inventory.internal.variable.Declarations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.spec.BackupSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -31,11 +31,6 @@ public final class UnsaidBackups {
      * @param current every cluster that was ever registered, whatever its lifecycle
      */
     public static Inventory decided(Inventory inventory, Map<ClusterName, ClusterState> current) {
-        return decided(inventory, current, Set.of());
-    }
-
-    static Inventory decided(
-            Inventory inventory, Map<ClusterName, ClusterState> current, Set<ClusterName> wouldExpire) {
         var clusters = new TreeMap<>(inventory.clusters());
         var with = new ArrayList<ClusterName>();
         var without = new ArrayList<ClusterName>();
@@ -50,12 +45,18 @@ public final class UnsaidBackups {
                 return;
             }
             var settings = declared.spec().settings();
+            var isUnscheduled = ChangedDefaults.SCHEDULE.isDeclaredIn(declared);
+            var backups = isUnscheduled ? BackupSpec.LOCAL : DeclaredBackups.LOCAL.spec();
             clusters.put(
                     name,
-                    Declarations.with(
-                            declared,
-                            settings.withPeriphery(
-                                    settings.around().withBackups(Optional.of(DeclaredBackups.LOCAL.spec())))));
+                    ChangedDefaults.asFound(
+                            Declarations.with(
+                                    declared,
+                                    ChangedDefaults.MIRROR.appliedTo(
+                                            settings.withPeriphery(
+                                                    settings.around().withBackups(Optional.of(backups))),
+                                            declared.spec().instances())),
+                            current.getOrDefault(name, ClusterState.unknown(name))));
             if (present.isEmpty()) {
                 with.add(name);
             }
@@ -63,21 +64,9 @@ public final class UnsaidBackups {
         var notices = new ArrayList<>(inventory.notices());
         notice(
                         with,
-                        "backups are enabled by default, on the primary's local disk, retaining two full backups and their WAL; set %s: false to disable them")
+                        "backups are enabled by default, on the local disks of the primary and the promotable standbys, retaining two nightly full backups and their WAL; set %s: false to disable them")
                 .ifPresent(notices::add);
         notice(without, "backups are not enabled; set %s: true to enable them, or false to silence this notice")
-                .ifPresent(notices::add);
-        var kept = new ArrayList<ClusterName>();
-        clusters.replaceAll((name, declared) -> DefaultRetention.lifted(
-                        declared, current.getOrDefault(name, ClusterState.unknown(name)), wouldExpire.contains(name))
-                .map(lifted -> {
-                    kept.add(name);
-                    return lifted;
-                })
-                .orElse(declared));
-        notice(
-                        kept,
-                        "no retention is declared, so all backups on the local disk are kept; set retention_full in pgbackrest_repo.local")
                 .ifPresent(notices::add);
         return new Inventory(inventory.file(), clusters, inventory.etcdEndpoints(), notices);
     }

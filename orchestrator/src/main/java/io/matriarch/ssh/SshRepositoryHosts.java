@@ -2,6 +2,7 @@ package io.matriarch.ssh;
 
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.repository.internal.RepositoryHosts;
 import java.nio.charset.StandardCharsets;
@@ -20,15 +21,15 @@ record SshRepositoryHosts(SshConnector connector, AgentInstallation installation
     private static final Duration TIMEOUT = Duration.ofSeconds(35);
 
     @Override
-    public CompletionStage<RepositoryHosts.Reply> probe(NodeProfile host, Secret configuration, boolean writes) {
-        return CompletableFuture.supplyAsync(() -> run(host, configuration, writes), Thread::startVirtualThread);
+    public CompletionStage<RepositoryHosts.Reply> probe(
+            NodeProfile host, Secret configuration, ClusterName stanza, boolean writes) {
+        return CompletableFuture.supplyAsync(
+                () -> run(host, configuration, stanza, writes), Thread::startVirtualThread);
     }
 
-    private RepositoryHosts.Reply run(NodeProfile host, Secret configuration, boolean writes) {
-        var arguments = List.of(
-                AgentHost.home(installation, host.instance()),
-                host.instance().cluster().value(),
-                writes ? "write" : "read");
+    private RepositoryHosts.Reply run(NodeProfile host, Secret configuration, ClusterName stanza, boolean writes) {
+        var arguments =
+                List.of(AgentHost.home(installation, host.instance()), stanza.value(), writes ? "write" : "read");
         try (var session = connector.connect(host)) {
             return reply(
                     session.feed(SCRIPT, arguments, configuration.value().getBytes(StandardCharsets.UTF_8), TIMEOUT));
@@ -44,7 +45,13 @@ record SshRepositoryHosts(SshConnector connector, AgentInstallation installation
                         answer.value("error"),
                         answer.value("info"),
                         answer.says("archives"),
-                        backups(answer.value("backups").orElse("")))
+                        backups(answer.value("backups").orElse("")),
+                        answer.value("kilobytes")
+                                .filter(text -> text.matches("\\d{1,15}"))
+                                .map(text -> Long.parseLong(text) << 10),
+                        answer.value("archived")
+                                .filter(text -> text.matches("\\d{1,12}"))
+                                .map(text -> Instant.ofEpochSecond(Long.parseLong(text))))
                 : new RepositoryHosts.Reply.Unreachable(answer.complaint());
     }
 

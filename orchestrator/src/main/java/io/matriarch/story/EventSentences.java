@@ -129,7 +129,10 @@ public final class EventSentences {
                 "bootstrapping %s as the first leader, epoch %s".formatted(e.leader(), e.epoch());
             case BootstrapCompleted e ->
                 "bootstrap completed: %s is the leader, epoch %s, timeline %s, system identifier %s"
-                        .formatted(e.leader(), e.epoch(), e.timeline(), e.system());
+                                .formatted(e.leader(), e.epoch(), e.timeline(), e.system())
+                        + e.recovered()
+                                .map(data -> "; its data are from " + data.sentence())
+                                .orElse("");
             case InstanceJoined e -> "%s joined on timeline %s: %s".formatted(e.instance(), e.timeline(), e.how());
             case InstanceRebuildStarted e -> rebuild(e.instance(), e.rebuild());
             case InstanceRebuildRefused e -> rebuild(e.instance(), e.rebuild());

@@ -57,12 +57,13 @@ final class IntegritySentences {
     static List<String> details(JobResult result) {
         var restored = result.restored()
                 .map(copy -> "backup %s: %s copied in %s, %s of WAL replayed in %s"
-                        .formatted(
-                                copy.backup(),
-                                Amounts.bytes(copy.bytes()),
-                                Amounts.duration(copy.copying()),
-                                Amounts.bytes(copy.walBytes()),
-                                Amounts.duration(copy.replaying())));
+                                .formatted(
+                                        copy.backup(),
+                                        Amounts.bytes(copy.bytes()),
+                                        Amounts.duration(copy.copying()),
+                                        Amounts.bytes(copy.walBytes()),
+                                        Amounts.duration(copy.replaying()))
+                        + copy.reached().map(", up to %s"::formatted).orElse(""));
         var lines = new ArrayList<>(restored.stream().toList());
         result.findings().stream().skip(result.failure().isPresent() ? 0 : 1).forEach(lines::add);
         result.unchecked()

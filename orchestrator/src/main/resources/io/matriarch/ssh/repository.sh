@@ -51,6 +51,7 @@ else
             exit 0
         fi
     done
+    echo "kilobytes $(timeout 5 du -csk "$path/archive/$stanza" "$path/backup/$stanza" 2>/dev/null | sed -n 's/[[:space:]]*total$//p')"
 fi
 
 # backup.info grows with the square of a chain of backups, so it is read as a stream. "info" would load it whole.
@@ -72,6 +73,11 @@ if [ "$system" ]; then
         /^[0-9]/ { label = $1; damaged = 0 }
         /^"backup-error"/ { damaged = 1 }
         /^"backup-timestamp-stop"/ { printf "%s,%s,%d ", label, $2, damaged }' catalog)"
+    if [ "$mode" = read ]; then
+        newest=archive/$stanza/$(streamed repo-ls --filter='^[0-9.]+-[0-9]+$' "archive/$stanza" | sort -t - -k 2n | tail -n 1)
+        newest=$newest/$(streamed repo-ls --filter='^[0-9A-F]{16}$' "$newest" | tail -n 1)
+        echo "archived $(streamed repo-ls --output=json "$newest" | tr ',}' '\n' | sed -n 's/^"time"://p' | sort -n | tail -n 1)"
+    fi
 else
     backrest --stanza="$stanza" --output=json info || fail $?
     # With a wrong passphrase, the message quotes random bytes.

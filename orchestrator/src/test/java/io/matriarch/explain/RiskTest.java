@@ -23,12 +23,14 @@ import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.NameList;
 import io.matriarch.protocol.internal.host.HostOrder;
 import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.sync.DurabilityReport;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSchedule;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
@@ -37,6 +39,7 @@ import io.matriarch.testing.Failures;
 import io.matriarch.testing.Scene;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -290,16 +293,62 @@ class RiskTest {
         var declared = settings.around().withBackups(Optional.of(BackupSpec.LOCAL.at(Optional.of(nightly))));
         scene.happened(new ClusterReconfigured(settings.withPeriphery(declared), scene.now()));
 
-        assertThat(codes(withBackup(scene, "2025-12-30T01:30:00Z"))).isEmpty();
-        assertThat(codes(withBackup(scene, "2025-12-29T01:30:00Z"))).containsExactly("backup-old");
+        assertThat(codes(withBackup(scene, "2025-12-30T01:30:00Z"))).containsExactly("backups-on-one-host");
+        assertThat(codes(withBackup(scene, "2025-12-29T01:30:00Z")))
+                .containsExactly("backup-old", "backups-on-one-host");
 
         var archives = new TreeMap<InstanceId, ArchiveReport>();
         archives.put(
                 Scene.instance(1),
-                new ArchiveReport(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)));
+                new ArchiveReport(
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(true),
+                        Optional.empty()));
         var ofCopy = RiskAssessment.of(view(scene, archives, Optional.empty()));
         assertThat(codes(ofCopy)).containsExactly("not-archived");
         assertThat(ofCopy.level()).isEqualTo("critical");
+    }
+
+    @Test
+    void aMirrorCountsWhileItIsReachableAndIsReportedWhenItIsOld() {
+        var scene = aCluster();
+        var settings = scene.state().settings();
+        var mirrored = BackupSpec.LOCAL.with(BackupOptions.NONE.withRepository(Map.of("mirror", "y")));
+        scene.happened(new ClusterReconfigured(
+                settings.withPeriphery(settings.around().withBackups(Optional.of(mirrored))), scene.now()));
+        var end = scene.now().minusSeconds(7200);
+        var report = new ArchiveReport(
+                List.of(new ArchiveReport.Backup("F", BackupType.FULL, end, end, 1, 1, Lsn.ZERO, Lsn.ZERO)),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(new ArchiveReport.Mirror(
+                        ArchiveReport.Mirror.State.BEHIND, Optional.of(end), Optional.empty())));
+        var archives = new TreeMap<>(Map.of(Scene.instance(1), report, Scene.instance(2), report));
+        var lost = new ClusterView.Row(
+                Scene.instance(2),
+                new NodeAddress("10.0.0.2"),
+                5432,
+                "replica",
+                "unreachable",
+                Optional.empty(),
+                Optional.empty(),
+                Epoch.NONE,
+                Optional.empty(),
+                List.of());
+
+        assertThat(codes(RiskAssessment.of(view(scene, archives, Optional.empty()))))
+                .containsExactly("mirror-behind");
+        assertThat(BackupCopies.of(
+                                new ClusterView(scene.state(), 9, List.of(lost), archives, new TreeMap<>()),
+                                scene.now())
+                        .orElseThrow()
+                        .sentence())
+                .startsWith("the backups are on 1 host; the mirror on pg-test-2 is unknown");
     }
 
     private static Risk withBackup(Scene scene, String endedAt) {

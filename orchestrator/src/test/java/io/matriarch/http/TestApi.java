@@ -108,7 +108,7 @@ public final class TestApi implements AutoCloseable {
                                 new AccessPorts(tokens, AuditLog.EMPTY),
                                 new ApiTls(Optional.of(CA), Optional.empty()),
                                 new FakePlanner(),
-                                Optional.of((_, _, _) -> CompletableFuture.completedStage(repository)),
+                                Optional.of((_, _, _, _) -> CompletableFuture.completedStage(repository)),
                                 Optional.empty(),
                                 Optional.of(new HostAccess(hosts, hosts, new Semaphore(0)))))
                 .toCompletableFuture()

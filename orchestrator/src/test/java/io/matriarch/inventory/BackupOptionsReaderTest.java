@@ -2,7 +2,6 @@ package io.matriarch.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.inventory.internal.backup.DeclaredBackups;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.internal.backup.BackrestOptions;
 import io.matriarch.protocol.spec.BackupSpec;
@@ -40,7 +39,7 @@ final class BackupOptionsReaderTest {
                         "pgbackrest_backup_standby: false",
                         "pgbackrest_options: {}",
                         "pg_drill_assertions: []"))
-                .isEqualTo(DeclaredBackups.LOCAL.spec());
+                .isEqualTo(backups("pgbackrest_enabled: true"));
     }
 
     @Test
@@ -80,7 +79,7 @@ final class BackupOptionsReaderTest {
                         "gcs-bucket=copy",
                         "gcs-key=/etc/hunter2.json",
                         "cipher-pass=hunter3",
-                        "retention-full=9999999");
+                        "retention-full=2");
         assertThat(cluster.spec().toString()).doesNotContain("hunter");
     }
 

@@ -266,8 +266,9 @@ final class ChangedDefaultsTest {
 
         assertThat(durability(adopted.settings())).isEqualTo(ASYNC);
         assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(adopted)))
-                .as("all but pgbouncer_queue_sessions, which has no effect without session pools")
-                .hasSize(ChangedDefaults.ALL.size() - 1);
+                .as(
+                        "all but pgbouncer_queue_sessions and the four of backups, which have no effect without session pools and a repository")
+                .hasSize(ChangedDefaults.ALL.size() - 5);
         assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(adopted(text("pg_rpo: 1MB", REPLICA)))))
                 .noneMatch(sentence -> sentence.contains("pg_rpo"));
     }

@@ -87,12 +87,14 @@ final class InventoryFieldsReferenceTest {
         timeline | `latest` | The number of a timeline.
         archive | `true` | `false` keeps the new cluster from archiving, for a rehearsal.
         workers | `false` | `true` lets scheduled jobs and other background workers run.
+        accept_invalid_databases | `false` | `true` goes on although a database is invalid at the target.
         """;
 
     private static final String REPOSITORY = """
         type | `posix` | `posix`, `cifs`, `s3`, `azure`, `gcs` or `sftp`.
         path |  | The directory of the repository.
-        retention_full | keep all | How many full backups are kept, or for how many days.
+        retention_full | `2` | How many full backups are kept, or for how many days; `off` keeps all.
+        mirror | `true` | Whether promotable members copy a directory that they do not share.
         retention_full_type | `count` | `count` or `time`.
         cipher_type, cipher_pass |  | `aes-256-cbc` and a passphrase encrypt the repository.
         bundle, bundle_limit, bundle_size, block |  | pgBackRest's file bundling and block incremental backups.

@@ -7,10 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.inventory.InventoryNotice.Kind;
 import io.matriarch.inventory.internal.backup.DeclaredBackups;
+import io.matriarch.inventory.internal.defaults.ChangedDefaults;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.backup.BackrestOptions;
 import io.matriarch.protocol.internal.backup.Retention;
+import io.matriarch.protocol.spec.BackupOptions;
+import io.matriarch.protocol.spec.BackupSchedule;
 import io.matriarch.protocol.spec.BackupSpec;
 import java.time.Instant;
 import java.util.Map;
@@ -41,7 +45,8 @@ class UnsaidBackupsTest {
     @Test
     void aNewClusterIsBackedUpAndStaysSo() {
         var first = UnsaidBackups.decided(accepted(ordersWith()), Map.of());
-        assertThat(backups(first)).contains(DeclaredBackups.LOCAL.spec());
+        assertThat(backups(first))
+                .contains(DeclaredBackups.LOCAL.spec().with(BackupOptions.NONE.withRepository(Map.of("mirror", "y"))));
         assertNotices(first, Kind.ADJUSTED).singleElement().asString().contains("orders", "pgbackrest_enabled: false");
 
         var second = UnsaidBackups.decided(accepted(ordersWith()), built(first));
@@ -60,41 +65,58 @@ class UnsaidBackupsTest {
                 .contains("orders: backups are not enabled", "pgbackrest_enabled: true");
     }
 
-    @Test
-    void theDefaultRetentionIsLiftedWhereItWouldExpireBackupsThatTheJournalDoesNotKnow() {
-        var unsaid = accepted(ordersWith());
-        var two = accepted(ordersWith("pgbackrest_repo: { local: { retention_full: 2 } }"));
-        var orders = unsaid.clusters().keySet();
-
-        assertThat(backups(unsaid.withDefaults(Map.of(), orders)).map(BackupSpec::retainedFull))
-                .contains(Retention.UNLIMITED);
-        assertThat(backups(two.withDefaults(Map.of(), orders)).map(BackupSpec::retainedFull))
-                .contains(2);
-    }
-
-    @Test
-    void theDefaultRetentionNeverReplacesAHigherOne() {
-        var four = accepted(ordersWith("pgbackrest_repo: { local: { retention_full: 4 } }"));
-
-        var forgotten = UnsaidBackups.decided(accepted(ordersWith()), built(four));
-        var again = UnsaidBackups.decided(accepted(ordersWith("pgbackrest_enabled: true")), built(forgotten));
-        var two = UnsaidBackups.decided(
-                accepted(ordersWith("pgbackrest_repo: { local: { retention_full: 2 } }")), built(again));
-
-        assertThat(backups(forgotten).map(BackupSpec::retainedFull)).contains(Retention.UNLIMITED);
-        assertNotices(forgotten, Kind.ADJUSTED).singleElement().asString().contains("no retention is declared");
-        assertThat(backups(again)).isEqualTo(backups(forgotten));
-        assertThat(backups(two).map(BackupSpec::retainedFull)).contains(2);
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"path: /pg/backup", "retention_full_type: time"})
-    void aRepositoryThatIsDeclaredWithoutARetentionKeepsEverything(String options) {
-        var read = accepted(ordersWith("pgbackrest_repo: { local: { %s } }".formatted(options)));
+    void aDeclaredRepositoryHasTheDefaultScheduleRetentionAndMirror(String options) {
+        var read = backups(
+                        accepted(ordersWith("pgbackrest_repo: { local: { %s } }".formatted(options), "pg_crontab: []")))
+                .orElseThrow();
 
-        assertThat(backups(read).map(BackupSpec::retainedFull)).contains(Retention.UNLIMITED);
-        assertThat(backups(read).map(BackupSpec::retainedByDays)).contains(false);
-        assertNotices(read, Kind.ADJUSTED).singleElement().asString().contains("retention_full is not set");
+        assertThat(read.retainedFull()).isEqualTo(2);
+        assertThat(read.retainedByDays()).isFalse();
+        assertThat(read.schedule()).contains(BackupSchedule.NIGHTLY);
+        assertThat(BackrestOptions.mirrored(read)).contains(1);
+    }
+
+    @Test
+    void eachOfThemCanBeTurnedOffAndThenWaitsForNothing() {
+        var inventory = accepted(
+                ordersWith("pgbackrest_repo: { local: { retention_full: off, mirror: false } }", "pg_crontab: off"));
+        var read = backups(inventory).orElseThrow();
+
+        assertThat(read.retainedFull()).isEqualTo(Retention.UNLIMITED);
+        assertThat(read.schedule()).isEmpty();
+        assertThat(BackrestOptions.mirrored(read)).isEmpty();
+        assertThat(ChangedDefaults.waiting(built(inventory).get(ORDERS))).isEmpty();
+        assertThat(ChangedDefaults.waiting(
+                        built(UnsaidBackups.decided(accepted(ordersWith("pg_crontab: off")), Map.of()))
+                                .get(ORDERS)))
+                .isEmpty();
+        assertThat(backups(UnsaidBackups.decided(accepted(ordersWith("pg_crontab: off")), Map.of()))
+                        .orElseThrow()
+                        .schedule())
+                .isEmpty();
+    }
+
+    @Test
+    void aClusterFromBeforeTheseDefaultsIsAskedBeforeASchedulePushesItsBackupsOut() {
+        var declared =
+                Inventories.cluster(accepted(ordersWith("pgbackrest_repo: { local: { path: /pg/backup } }")), "orders");
+        var settings = declared.spec().settings();
+        var before = new BackupSpec(Optional.of("/pg/backup"), Retention.UNLIMITED, false);
+        var state = ClusterState.unknown(ORDERS)
+                .evolve(new ClusterRegistered(
+                        ORDERS,
+                        settings.withPeriphery(settings.around().withBackups(Optional.of(before))),
+                        Instant.EPOCH));
+
+        assertThat(ChangedDefaults.waiting(state))
+                .anyMatch(text -> text.contains("`retention_full: off`"))
+                .anyMatch(text -> text.contains("`pg_crontab: off`"));
+        assertThat(ChangedDefaults.refusals(declared, state))
+                .singleElement()
+                .asString()
+                .contains("declare pg_crontab either way");
     }
 
     @ParameterizedTest

@@ -286,7 +286,9 @@ public final class SampleEvents {
                         at(31)),
                 new InstanceReloadOrdered(TWO, at(31)),
                 new MajorUpgradeStarted(
-                        operation(30), new UpgradePlan(15, 18, ONE, Optional.of(THREE), false, true), at(31)),
+                        operation(30),
+                        new UpgradePlan(15, 18, ONE, Optional.of(THREE), false, true, Optional.empty()),
+                        at(31)),
                 new MajorUpgradeStepEnded(
                         operation(30),
                         ONE,
@@ -618,7 +620,7 @@ public final class SampleEvents {
         return new JobResult(
                 Duration.ofSeconds(9),
                 Optional.of(new JobResult.Restored(
-                        "20260301-010000F", 4096, 512, Duration.ofSeconds(2), Duration.ofSeconds(3))),
+                        "20260301-010000F", 4096, 512, Duration.ofSeconds(2), Duration.ofSeconds(3), Optional.empty())),
                 List.of("assertion 1 in database app is not true"),
                 Optional.empty(),
                 Optional.empty());

@@ -1,6 +1,7 @@
 package io.matriarch.agent.internal;
 
 import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.protocol.spec.Recovered;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -28,7 +29,9 @@ public final class ThrottledProgress implements Consumer<Progress> {
     public synchronized void accept(Progress progress) {
         var now = ticker.nanos();
         var complete = progress.doneBytes() >= progress.totalBytes().orElse(Long.MAX_VALUE);
-        if (now - nextNanos >= 0 || (complete && !reachedTotal)) {
+        // A recovery reports its time once a second, and the last report is its result.
+        var hasTime = progress.recovered().flatMap(Recovered::reached).isPresent();
+        if (hasTime || now - nextNanos >= 0 || (complete && !reachedTotal)) {
             nextNanos = now + INTERVAL.toNanos();
             reachedTotal |= complete;
             listener.accept(progress);

@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.internal.IntegrityWork;
+import io.matriarch.agent.postgres.internal.backup.ArchiveQueue;
 import io.matriarch.agent.postgres.internal.backup.ArchiveWatch;
 import io.matriarch.agent.postgres.internal.backup.BackrestBackup;
 import io.matriarch.agent.postgres.internal.backup.BackrestFiles;
@@ -18,6 +19,8 @@ import io.matriarch.agent.postgres.internal.backup.Stanza;
 import io.matriarch.agent.postgres.internal.backup.StanzaOwnership;
 import io.matriarch.agent.postgres.internal.job.JobHost;
 import io.matriarch.agent.postgres.internal.job.LocalIntegrity;
+import io.matriarch.agent.postgres.internal.mirror.Mirror;
+import io.matriarch.agent.postgres.internal.mirror.MirrorHost;
 import io.matriarch.agent.postgres.internal.server.DiskSpace;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.wal.DataInspection;
@@ -54,6 +57,9 @@ public final class Backrest implements Backups {
 
     private static final Logger LOG = LoggerFactory.getLogger(Backrest.class);
 
+    /** A standby's look waits this long for its mirror, so that it mostly reports what it has now. */
+    private static final Duration MIRRORING = Duration.ofSeconds(2);
+
     private static final Duration LONGEST_ARCHIVING = Duration.ofMinutes(1);
 
     private final Home home;
@@ -68,6 +74,8 @@ public final class Backrest implements Backups {
     private final ArchiveWatch watch;
     private final StanzaOwnership ownership;
     private final LocalIntegrity integrity;
+    private final Mirror mirror;
+    private final ArchiveQueue queue;
 
     public Backrest(Home home, OsAccount account, Ticker ticker) {
         this(home, account, ticker, DiskSpace::at);
@@ -86,14 +94,22 @@ public final class Backrest implements Backups {
         retries = new BackupRetries(ticker);
         // pgBackRest fails a backup, an expiry or a change of the stanza while another one runs, in either repository.
         var stanzaLock = new ReentrantLock();
-        expiry = new BackupExpiry(ticker, stanzaLock);
         ownership = new StanzaOwnership(home, account, stanzaLock);
+        mirror = new Mirror(new MirrorHost(
+                home, account, ticker, InstantSource.system(), repositories, ownership, stanzaLock, this::holdsExpiry));
+        repositories.beforeReading(mirror::catchUp);
+        expiry = new BackupExpiry(ticker, stanzaLock, mirror::record);
+        queue = new ArchiveQueue(home, new ServerFiles(account));
         watch = new ArchiveWatch(home, account, waiting, retries, ownership);
         integrity = new LocalIntegrity(
                 new JobHost(
                         home, account, waiting, InstantSource.system(), new RestoreSources(repositories, inspection)),
                 watch,
                 expiry);
+    }
+
+    private boolean holdsExpiry() {
+        return expiry.isHeld();
     }
 
     @Override
@@ -108,11 +124,20 @@ public final class Backrest implements Backups {
         IntPredicate hasRoom = number -> room.takesWal(backups, number);
         hold(lack.isPresent()
                 && !IntStream.rangeClosed(1, backups.repositories()).allMatch(hasRoom));
+        queue.limit(backups);
+        if (!leads) {
+            mirror.follow(settings, false);
+            mirror.catchUp(MIRRORING);
+        }
         try {
             var declared = repositories.declared(settings.instance().cluster());
             var found = leads
                     ? watch.asPrimary(settings, backups, declared, hasRoom)
                     : watch.asStandby(settings, backups, declared, hasRoom);
+            if (leads) {
+                // Only now: a new primary has to archive the WAL that it has kept before anything else.
+                mirror.follow(settings, true);
+            }
             expiry.resume(
                     declared.stream()
                             .filter(repository -> leads && ownership.mayPush(repository))
@@ -126,7 +151,8 @@ public final class Backrest implements Backups {
                             .map(said -> lacking(settings).orElse(said))
                             .or(() -> expiry.failure().filter(_ -> leads)),
                     Optional.empty(),
-                    found.unarchived());
+                    found.unarchived(),
+                    mirror.status());
         } catch (IOException e) {
             return new ArchiveReport(List.of(), Optional.empty(), Optional.of(String.valueOf(e.getMessage())));
         }

@@ -13,6 +13,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.spec.Recovered;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -315,7 +316,13 @@ public interface PostgresServer extends AutoCloseable {
     }
 
     /** How far a long work has come. */
-    record Progress(long doneBytes, Optional<Long> totalBytes) {}
+    record Progress(long doneBytes, Optional<Long> totalBytes, Optional<Recovered> recovered) {
+
+        /** Of any work but a recovery. */
+        public Progress(long doneBytes, Optional<Long> totalBytes) {
+            this(doneBytes, totalBytes, Optional.empty());
+        }
+    }
 
     /** How a work ended. */
     sealed interface Outcome {

@@ -26,6 +26,7 @@ import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.agent.postgres.internal.wal.DataInspection;
 import io.matriarch.agent.postgres.internal.wal.Quarantine;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.Origin;
@@ -47,7 +48,7 @@ final class Provisioning {
     private static final Logger LOG = LoggerFactory.getLogger(Provisioning.class);
 
     /** By which the data are known that a cluster began with. */
-    private static final OperationId FIRST = new OperationId("first");
+    private static final OperationId FIRST = AgentReport.Outcome.FIRST;
 
     private final Home home;
     private final ServerFiles files;

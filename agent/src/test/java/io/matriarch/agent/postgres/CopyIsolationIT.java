@@ -124,7 +124,8 @@ final class CopyIsolationIT {
                 Optional.empty(),
                 Optional.of(new Timeline(1)),
                 false,
-                Optional.of(source));
+                Optional.of(source),
+                Optional.empty());
         Herd.assertDone(new Backrest(copy.home(), Herd.account(), Ticker.system())
                 .restore(copy.settings(), operation, target, _ -> {}));
         Herd.assertDone(copy.server().stop(Herd.LIMIT));

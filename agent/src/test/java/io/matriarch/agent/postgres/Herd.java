@@ -175,7 +175,7 @@ public final class Herd implements AutoCloseable {
     }
 
     /** The same, with what opens its repository of backups. */
-    static Herd of(
+    public static Herd of(
             int size,
             String deeper,
             ClusterSettings declared,

@@ -97,7 +97,8 @@ public record RestorePlan(InstanceId host, String repository, SystemArchive.Stor
                 isSearchedFor(asked.target()) ? asked.backup() : Optional.of(backup().label()),
                 Optional.of(path.timeline()),
                 asked.exclusive(),
-                Optional.of(new Restoration.Source(archive().system(), archive().major())));
+                Optional.of(new Restoration.Source(archive().system(), archive().major())),
+                asked.acceptsInvalid());
     }
 
     /** Whether only replay shows where that target is. */

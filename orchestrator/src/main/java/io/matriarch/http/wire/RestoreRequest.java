@@ -1,5 +1,6 @@
 package io.matriarch.http.wire;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.internal.schema.OneOf;
 import io.matriarch.protocol.internal.schema.Range;
 import io.matriarch.protocol.internal.schema.Schema;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param timeline recovery target timeline (default: the one that was live at the target time, else the current one)
  * @param exclusive stop just before the target time, LSN or transaction (default: false)
  * @param instance instance to restore on (default: one that has backups, preferably the primary)
+ * @param acceptInvalidDatabases go on although a database is invalid at the target (default: false)
  */
 @Schema("RestoreRequest")
 public record RestoreRequest(
@@ -25,4 +27,5 @@ public record RestoreRequest(
         Optional<String> backup,
         @Range(min = 1) Optional<Integer> timeline,
         Optional<Boolean> exclusive,
-        Optional<String> instance) {}
+        Optional<String> instance,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> acceptInvalidDatabases) {}

@@ -9,13 +9,14 @@ import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.TestedVersions;
 import io.matriarch.protocol.internal.backup.BackrestOptions;
 import io.matriarch.protocol.internal.backup.BackrestVersion;
-import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.Origin;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -50,7 +52,7 @@ public record RepositoryCheck(
 
     private static final int LONGEST_REASON = 400;
 
-    public record Probe(NodeProfile host, int repository, Secret configuration) {
+    public record Probe(NodeProfile host, int repository, Secret configuration, ClusterName stanza) {
 
         /** The repository of a copy may be its source's, where not even a test file is written. */
         public boolean mayWrite() {
@@ -65,14 +67,24 @@ public record RepositoryCheck(
      *
      * @param replacesArchiveCommand whether a server archives by a command that is not Matriarch's
      * @param destroys the backups that the declared retention deletes, unless the present one deletes the same
-     * @param exceedsDefault whether a host's default repository has more full backups than the default retention keeps
+     * @param losing the repositories whose retention deletes, or may delete, backups that are kept now
+     * @param outlastsNightly whether nightly full backups would shorten the time that a repository reaches back
+     * @param mirrorNote the space that a new mirror takes
      */
     public record Verdict(
             List<InventoryError> errors,
             List<String> notices,
             boolean replacesArchiveCommand,
             List<Destruction> destroys,
-            boolean exceedsDefault) {}
+            List<Integer> losing,
+            boolean outlastsNightly,
+            Optional<String> mirrorNote) {
+
+        /** Without what has come of trying the repository. */
+        public Verdict ofListing() {
+            return new Verdict(List.of(), List.of(), false, destroys, losing, outlastsNightly, mirrorNote);
+        }
+    }
 
     /** From all hosts where something changes, and otherwise from new ones: a store that is down blocks no unrelated change. */
     public List<Probe> probes() {
@@ -88,20 +100,36 @@ public record RepositoryCheck(
             for (var repository = 1; repository <= backups.repositories(); repository++) {
                 if (isNew || changes(repository)) {
                     probes.add(new Probe(
-                            host, repository, configuration(BackrestOptions.inFile(backups, secrets, repository))));
+                            host,
+                            repository,
+                            configuration(BackrestOptions.inFile(backups, secrets, repository)),
+                            declared.name()));
                 } else if (repository == 1
                         && !before().map(BackrestOptions::global)
                                 .equals(Optional.of(BackrestOptions.global(backups)))) {
                     // Without the store: a larger queue may be the remedy for one that is down.
-                    probes.add(
-                            new Probe(host, repository, configuration(new TreeMap<>(Map.of("path", NO_REPOSITORY)))));
+                    probes.add(new Probe(
+                            host,
+                            repository,
+                            configuration(new TreeMap<>(Map.of("path", NO_REPOSITORY))),
+                            declared.name()));
                 }
             }
         }
+        origin().filter(source -> !source.cluster().equals(declared.name()))
+                .ifPresent(source -> probes.addAll(probes.stream()
+                        .limit(backups.repositories())
+                        .map(own -> new Probe(own.host(), own.repository(), own.configuration(), source.cluster()))
+                        .toList()));
         return probes;
     }
 
-    private Optional<BackupSpec> before() {
+    /** Of a cluster that is about to be restored. */
+    private Optional<Origin> origin() {
+        return declared.settings().inside().origin().filter(_ -> present.isEmpty());
+    }
+
+    Optional<BackupSpec> before() {
         return present.flatMap(state -> state.settings().around().backups());
     }
 
@@ -128,10 +156,23 @@ public record RepositoryCheck(
     }
 
     /** @param file the inventory's name, for the errors */
-    public Verdict judge(String file, List<Result> results, Instant now) {
-        var destroys = new LinkedHashSet<Destruction>();
+    public Verdict judge(String file, List<Result> all, Instant now) {
+        var results = all.stream()
+                .filter(result -> result.probe().stanza().equals(declared.name()))
+                .toList();
+        var stored = IntStream.rangeClosed(1, backups.repositories())
+                .filter(this::changes)
+                .mapToObj(number -> new StoredBackups(
+                        this,
+                        number,
+                        results.stream()
+                                .filter(result -> result.probe().repository() == number)
+                                .map(Result::reply)
+                                .toList()))
+                .toList();
         var errors = new TreeMap<Integer, InventoryError>();
         var notices = new LinkedHashSet<String>();
+        origin().map(source -> OriginForecast.of(source, all)).ifPresent(notices::add);
         var tried = results.stream()
                 .filter(result -> result.reply() instanceof RepositoryHosts.Reply.Tried)
                 .map(result -> result.probe().repository())
@@ -150,7 +191,6 @@ public record RepositoryCheck(
                         notices.add(
                                 "the catalog is too large to list here, so the plan does not name the backups that the retention deletes");
                     }
-                    destroys.addAll(expiring(repository, reply.backups(), now));
                     reply.version()
                             .flatMap(BackrestVersion::parse)
                             .flatMap(version -> version.limitation(backups).or(() -> TestedVersions.warningOf(version)))
@@ -177,8 +217,13 @@ public record RepositoryCheck(
                 List.copyOf(errors.values()),
                 List.copyOf(notices),
                 archives && present.isPresent() && before().isEmpty(),
-                List.copyOf(destroys),
-                results.stream().anyMatch(this::exceedsDefault));
+                stored.stream().flatMap(some -> some.expiring(now).stream()).toList(),
+                stored.stream()
+                        .filter(some -> some.areAtRisk(now))
+                        .map(StoredBackups::repository)
+                        .toList(),
+                stored.stream().anyMatch(some -> some.outlastNightlyOnes(now)),
+                stored.stream().flatMap(some -> some.mirrorNote().stream()).findFirst());
     }
 
     /** One that exists cannot change its passphrase, and a copy may have to read its source's. */
@@ -196,38 +241,8 @@ public record RepositoryCheck(
                                         .isEmpty());
     }
 
-    /** A host that is added to a cluster has no say in the retention that is in force. */
-    private boolean exceedsDefault(Result result) {
-        var repository = result.probe().repository();
-        return changes(repository)
-                && BackrestOptions.location(backups, repository).isEmpty()
-                && result.reply() instanceof RepositoryHosts.Reply.Tried reply
-                && (isUnlisted(reply)
-                        || reply.backups().stream()
-                                        .filter(backup -> backup.label().endsWith("F"))
-                                        .count()
-                                > BackupSpec.LOCAL.retainedFull());
-    }
-
-    private static boolean isUnlisted(RepositoryHosts.Reply.Tried reply) {
+    static boolean isUnlisted(RepositoryHosts.Reply.Tried reply) {
         return reply.info().filter(info -> info.contains("\"unlisted\"")).isPresent();
-    }
-
-    /** A new copy expires nothing before a takeover, which has a plan of its own. */
-    private List<Destruction> expiring(int repository, List<Retention.Stored> stored, Instant now) {
-        var location = BackrestOptions.location(backups, repository);
-        var inside = declared.settings().inside();
-        var isCopy = inside.origin().isPresent() || inside.upstream().isPresent();
-        if ((present.isEmpty() && isCopy && !location.isEmpty()) || !BackrestOptions.expires(backups)) {
-            return List.of();
-        }
-        return Retention.of(BackrestOptions.repository(backups, repository))
-                .destroys(
-                        "repo" + repository,
-                        stored,
-                        before().filter(BackrestOptions::expires)
-                                .flatMap(old -> BackrestOptions.retentionAt(old, location)),
-                        now);
     }
 
     private Optional<String> obstacle(Probe probe, RepositoryHosts.Reply.Tried reply) {

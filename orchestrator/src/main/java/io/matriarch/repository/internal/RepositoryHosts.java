@@ -2,7 +2,9 @@ package io.matriarch.repository.internal;
 
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.backup.Retention;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -16,18 +18,22 @@ public interface RepositoryHosts {
          * @param version the output of {@code pgbackrest version}; empty where it is not installed
          * @param info the JSON of {@code pgbackrest info}
          * @param archives whether PostgreSQL there has an archive_command that does something
+         * @param bytes of the stanza in a directory
+         * @param archivedAt the time of its newest WAL file; only if the probe writes nothing
          */
         record Tried(
                 Optional<String> version,
                 Optional<String> error,
                 Optional<String> info,
                 boolean archives,
-                List<Retention.Stored> backups)
+                List<Retention.Stored> backups,
+                Optional<Long> bytes,
+                Optional<Instant> archivedAt)
                 implements Reply {
 
             /** Of a repository without backups. */
             public Tried(Optional<String> version, Optional<String> error, Optional<String> info, boolean archives) {
-                this(version, error, info, archives, List.of());
+                this(version, error, info, archives, List.of(), Optional.empty(), Optional.empty());
             }
         }
 
@@ -40,5 +46,5 @@ public interface RepositoryHosts {
      * @param configuration of pgBackRest, with the repository as {@code repo1}
      * @param writes whether a file is put into a remote repository and deleted again
      */
-    CompletionStage<Reply> probe(NodeProfile host, Secret configuration, boolean writes);
+    CompletionStage<Reply> probe(NodeProfile host, Secret configuration, ClusterName stanza, boolean writes);
 }

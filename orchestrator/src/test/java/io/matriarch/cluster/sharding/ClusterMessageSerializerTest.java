@@ -34,6 +34,7 @@ import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.testing.FakeClusters;
 import io.matriarch.testing.Scene;
@@ -77,8 +78,8 @@ class ClusterMessageSerializerTest {
                 new ClusterCommand.Failover(Optional.empty(), true),
                 new ClusterCommand.Pause(),
                 new ClusterCommand.Resume(),
-                new ClusterCommand.UpgradeMajor(
-                        new UpgradeRequest.Start(18, Optional.of(instance(2)), false, true, false)),
+                new ClusterCommand.UpgradeMajor(new UpgradeRequest.Start(
+                        18, Optional.of(instance(2)), false, true, false, UpgradeConsent.NONE)),
                 new ClusterCommand.WithoutTermination(new ClusterCommand.Switchover(Optional.empty())),
                 new ClusterCommand.Rotate(),
                 new ClusterCommand.WithOptions(

@@ -14,11 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class RepositoryCheckTest {
 
+    private static final String FIRST = "20260101-010000F";
+    private static final String SECOND = "20260102-010000F";
+    private static final String THIRD = "20260103-010000F";
     private static final BackupOptions TWO =
             BackupOptions.NONE.withRepository(Map.of("type", "azure")).withSecond(Map.of("type", "gcs"));
 
@@ -31,26 +34,70 @@ final class RepositoryCheckTest {
     }
 
     @Test
-    void aThirdFullBackupOnAHostExceedsTheDefaultRetention() {
-        assertThat(exceedsDefault("20260101-010000F", "20260102-010000F", "20260102-010000F_20260103-010000I"))
-                .isFalse();
-        assertThat(exceedsDefault("20260101-010000F", "20260102-010000F", "20260103-010000F"))
-                .isTrue();
+    void aThirdFullBackupOnAHostOfANewClusterExceedsTheDefaultRetention() {
+        assertThat(verdict(
+                                Optional.empty(),
+                                BackupSpec.LOCAL,
+                                List.of(List.of(FIRST, SECOND, SECOND + "_20260103-010000I")))
+                        .losing())
+                .isEmpty();
+        assertThat(verdict(Optional.empty(), BackupSpec.LOCAL, List.of(List.of(FIRST, SECOND, THIRD)))
+                        .losing())
+                .containsExactly(1);
     }
 
-    private static boolean exceedsDefault(String... labels) {
+    @Test
+    void aShorterRetentionLosesWhatTheNextFullBackupWouldExpire() {
+        var all = Optional.of(new BackupSpec(Optional.empty(), Retention.UNLIMITED, false));
+
+        assertThat(verdict(all, BackupSpec.LOCAL, List.of(List.of(FIRST))).losing())
+                .isEmpty();
+        assertThat(verdict(all, BackupSpec.LOCAL, List.of(List.of(FIRST, SECOND)))
+                        .losing())
+                .containsExactly(1);
+    }
+
+    @Test
+    void aNewMirrorStatesItsSpaceAndLosesTheBackupsOfAFormerPrimary() {
+        var before = Optional.of(BackupSpec.LOCAL);
+        var mirrored = BackupSpec.LOCAL.with(BackupOptions.NONE.withRepository(Map.of("mirror", "y")));
+        var neverChanged = verdict(before, mirrored, List.of(List.of(SECOND, THIRD), List.of()));
+        var switchedOver = verdict(before, mirrored, List.of(List.of(SECOND, THIRD), List.of(FIRST)));
+
+        assertThat(verdict(before, mirrored, List.of()).losing())
+                .as("with no host listed")
+                .containsExactly(1);
+        assertThat(neverChanged.losing()).isEmpty();
+        assertThat(neverChanged.destroys()).isEmpty();
+        assertThat(neverChanged.mirrorNote().orElseThrow()).contains("3.0 GB");
+        assertThat(switchedOver.losing()).containsExactly(1);
+        assertThat(switchedOver.destroys().toString()).contains(FIRST);
+    }
+
+    private static RepositoryCheck.Verdict verdict(
+            Optional<BackupSpec> before, BackupSpec declared, List<List<String>> labelsByHost) {
+        var scene = Scene.aCluster();
+        scene.happened(new ClusterReconfigured(
+                scene.state().settings().withPeriphery(Periphery.NONE.withBackups(before)), scene.now()));
         var check = new RepositoryCheck(
-                Scene.declaration(), BackupSpec.LOCAL, BackupSecrets.NONE, Optional.empty(), List.of());
-        var stored = Stream.of(labels)
-                .map(label -> new Retention.Stored(label, Instant.EPOCH, false))
+                Scene.declaration(), declared, BackupSecrets.NONE, before.map(_ -> scene.state()), List.of());
+        var results = IntStream.range(0, labelsByHost.size())
+                .mapToObj(host -> new RepositoryCheck.Result(
+                        check.probes().get(host),
+                        new RepositoryHosts.Reply.Tried(
+                                Optional.of("pgBackRest 2.45"),
+                                Optional.empty(),
+                                Optional.empty(),
+                                false,
+                                labelsByHost.get(host).stream()
+                                        .map(label -> new Retention.Stored(label, Instant.EPOCH, false))
+                                        .toList(),
+                                Optional.of(3L << 30),
+                                Optional.empty())))
                 .toList();
-        var reply = new RepositoryHosts.Reply.Tried(
-                Optional.of("pgBackRest 2.45"), Optional.empty(), Optional.empty(), false, stored);
-        return check.judge(
-                        "pigsty.yml",
-                        List.of(new RepositoryCheck.Result(check.probes().getLast(), reply)),
-                        Instant.EPOCH)
-                .exceedsDefault();
+        var unreachable =
+                new RepositoryCheck.Result(check.probes().getFirst(), new RepositoryHosts.Reply.Unreachable("off"));
+        return check.judge("pigsty.yml", results.isEmpty() ? List.of(unreachable) : results, Instant.EPOCH);
     }
 
     private static String tried(BackupOptions declared, List<Integer> newSecrets) {

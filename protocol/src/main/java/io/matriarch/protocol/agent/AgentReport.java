@@ -8,6 +8,7 @@ import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.site.SiteReport;
+import io.matriarch.protocol.spec.Recovered;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -417,14 +418,44 @@ public record AgentReport(
      * @param what a word for people: initdb, clone, rewind ...
      * @param doneBytes how much is done, when that is counted
      */
-    public record Activity(String what, Optional<Long> doneBytes, Optional<Long> totalBytes) {
+    public record Activity(
+            String what,
+            Optional<Long> doneBytes,
+            Optional<Long> totalBytes,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Recovered> recovered) {
+
+        /** Any work but a recovery. */
+        public Activity(String what, Optional<Long> doneBytes, Optional<Long> totalBytes) {
+            this(what, doneBytes, totalBytes, Optional.empty());
+        }
+
+        public String sentence() {
+            return what
+                    + doneBytes.map(bytes -> " %d MiB".formatted(bytes >> 20)).orElse("")
+                    + totalBytes
+                            .map(bytes -> " of %d MiB".formatted(bytes >> 20))
+                            .orElse("")
+                    + recovered.map(state -> " from " + state.sentence()).orElse("");
+        }
 
         /** The server has exited, and its position is not known yet. */
         public static final String FINDING_END_OF_WAL = "find the end of WAL";
     }
 
     /** How a work ended; {@code failure} is absent when it was done. */
-    public record Outcome(OperationId operation, Optional<String> failure) {}
+    public record Outcome(
+            OperationId operation,
+            Optional<String> failure,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Recovered> recovered) {
+
+        /** Stands for the recovery that gives a {@code pg_pitr} cluster its data. */
+        public static final OperationId FIRST = new OperationId("first");
+
+        /** Of any work but a recovery. */
+        public Outcome(OperationId operation, Optional<String> failure) {
+            this(operation, failure, Optional.empty());
+        }
+    }
 
     /** Whether its server accepts writes under authority, and commits get through. */
     public boolean servesWrites() {

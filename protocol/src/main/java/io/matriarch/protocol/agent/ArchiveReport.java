@@ -16,13 +16,15 @@ import java.util.Optional;
  * @param goesOnFrom the WAL file before which others are missing that nobody has any more: what was written since can be restored from a
  *     new backup only
  * @param unarchived true if a primary owns none of its repositories, or has taken them over and archived no WAL yet; absent otherwise
+ * @param mirror absent unless this host mirrors a repository
  */
 public record ArchiveReport(
         List<Backup> backups,
         Optional<String> archivedUpTo,
         Optional<String> trouble,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> goesOnFrom,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> unarchived) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> unarchived,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Mirror> mirror) {
 
     /** Reports are sent all the time. */
     public static final int MOST_BACKUPS = 50;
@@ -38,12 +40,30 @@ public record ArchiveReport(
             Optional<String> archivedUpTo,
             Optional<String> trouble,
             Optional<String> goesOnFrom) {
-        this(backups, archivedUpTo, trouble, goesOnFrom, Optional.empty());
+        this(backups, archivedUpTo, trouble, goesOnFrom, Optional.empty(), Optional.empty());
     }
 
     /** An archive in which nothing is missing. */
     public ArchiveReport(List<Backup> backups, Optional<String> archivedUpTo, Optional<String> trouble) {
         this(backups, archivedUpTo, trouble, Optional.empty());
+    }
+
+    /**
+     * How far a host's repository has what the primary's has.
+     *
+     * @param completeAt of one that is behind: when it last had everything, by its host's clock; absent if it never had
+     * @param trouble why it is behind; absent while it copies
+     */
+    @JsonInclude(JsonInclude.Include.NON_ABSENT)
+    public record Mirror(State state, Optional<Instant> completeAt, Optional<String> trouble) {
+
+        public enum State {
+            /** It had everything within the last 75 s. */
+            CURRENT,
+            BEHIND,
+            /** Other members use the same directory, so nothing is copied. */
+            SHARED
+        }
     }
 
     /**

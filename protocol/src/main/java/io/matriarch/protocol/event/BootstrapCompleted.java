@@ -1,13 +1,34 @@
 package io.matriarch.protocol.event;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.Recovered;
 import java.time.Instant;
+import java.util.Optional;
 
 /** The first leader accepts writes. */
 public record BootstrapCompleted(
-        OperationId operation, Epoch epoch, InstanceId leader, SystemIdentifier system, Timeline timeline, Instant at)
-        implements ClusterEvent {}
+        OperationId operation,
+        Epoch epoch,
+        InstanceId leader,
+        SystemIdentifier system,
+        Timeline timeline,
+        Instant at,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Recovered> recovered)
+        implements ClusterEvent {
+
+    /** Of a cluster without {@code pg_pitr}. */
+    public BootstrapCompleted(
+            OperationId operation,
+            Epoch epoch,
+            InstanceId leader,
+            SystemIdentifier system,
+            Timeline timeline,
+            Instant at) {
+        this(operation, epoch, leader, system, timeline, at, Optional.empty());
+    }
+}

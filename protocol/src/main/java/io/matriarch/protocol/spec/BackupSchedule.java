@@ -5,6 +5,8 @@ import java.util.List;
 /** When backups are taken by themselves. */
 public record BackupSchedule(List<Entry> entries) {
 
+    public static final BackupSchedule NIGHTLY = new BackupSchedule(List.of(new Entry("00 01 * * *", BackupType.FULL)));
+
     public BackupSchedule {
         entries = List.copyOf(entries);
     }

@@ -12,23 +12,26 @@ import java.util.Optional;
  * @param backup its label in the repository; when absent the last from which the history leads to the target
  * @param timeline by whose history to go; when absent, the one that was live at the target time, or else the current one
  * @param exclusive whether to stop just before the time, the position or the transaction
+ * @param acceptsInvalid true if a database may be invalid at the target; absent otherwise
  */
 public record Restoration(
         RecoveryTarget target,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> backup,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> timeline,
         boolean exclusive,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Source> source) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Source> source,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> acceptsInvalid) {
 
     /** The system whose backup is meant. A major upgrade makes another one, which counts its timelines anew. */
     public record Source(SystemIdentifier system, int majorVersion) {}
 
     /** Of the system that the instance has now. */
     public Restoration(RecoveryTarget target, Optional<String> backup, Optional<Timeline> timeline, boolean exclusive) {
-        this(target, backup, timeline, exclusive, Optional.empty());
+        this(target, backup, timeline, exclusive, Optional.empty(), Optional.empty());
     }
 
     public Restoration {
+        acceptsInvalid = acceptsInvalid.filter(Boolean::booleanValue);
         Require.that(
                 backup.isEmpty() || backup.get().matches("\\d{8}-\\d{6}F(_\\d{8}-\\d{6}[DI])?"),
                 "'%s' is not a backup label, such as 20260102-030405F",
@@ -53,5 +56,16 @@ public record Restoration(
                 + target.sentence()
                 + timeline.map(number -> " on timeline " + number).orElse("")
                 + backup.map(label -> ", from backup " + label).orElse("");
+    }
+
+    public Restoration acceptingInvalid(boolean accepts) {
+        return new Restoration(target, backup, timeline, exclusive, source, Optional.of(accepts));
+    }
+
+    /** Marks of the settings are computed from it, so it leaves {@code acceptsInvalid} out. */
+    @Override
+    public String toString() {
+        return "Restoration[target=%s, backup=%s, timeline=%s, exclusive=%s, source=%s]"
+                .formatted(target, backup, timeline, exclusive, source);
     }
 }

@@ -302,7 +302,7 @@ final class RandomEvents {
             case 54 ->
                 new MajorUpgradeStarted(
                         d.operationId(),
-                        new UpgradePlan(15, 18, d.id(), Optional.of(d.otherId()), false, false),
+                        new UpgradePlan(15, 18, d.id(), Optional.of(d.otherId()), false, false, Optional.empty()),
                         d.at());
             case 55 ->
                 new MajorUpgradeStepEnded(

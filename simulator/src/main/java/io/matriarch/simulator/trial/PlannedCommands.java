@@ -13,6 +13,7 @@ import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.protocol.spec.Schedule;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.simulator.fault.internal.OperatorCommand;
 import java.time.Duration;
@@ -139,8 +140,8 @@ record PlannedCommands(World world) {
     }
 
     private static ClusterCommand upgrade(boolean noFallback, boolean dryRun) {
-        return new ClusterCommand.UpgradeMajor(
-                new UpgradeRequest.Start(NEXT_VERSION, Optional.empty(), noFallback, dryRun, false));
+        return new ClusterCommand.UpgradeMajor(new UpgradeRequest.Start(
+                NEXT_VERSION, Optional.empty(), noFallback, dryRun, false, UpgradeConsent.NONE));
     }
 
     private static ClusterCommand job(SideJob.Work work) {

@@ -639,7 +639,7 @@ public final class Story {
 
     /** A major upgrade has started {@code primary} in that epoch, on timeline 1 of a new system. */
     public Story upgrades(InstanceId primary, int epoch) {
-        var plan = new UpgradePlan(17, 18, primary, Optional.empty(), false, false);
+        var plan = new UpgradePlan(17, 18, primary, Optional.empty(), false, false, Optional.empty());
         return persists(new MajorUpgradeStarted(operation(), plan, now()))
                 .persists(new MajorUpgradeAdvanced(
                         operation(),

@@ -82,6 +82,9 @@ public final class BackupsCommand extends ClientCommand {
         if (ranges || !recovery.ranges().isEmpty()) {
             ranges(recovery).lines().forEach(shell()::say);
         }
+        recovery.copies()
+                .filter(_ -> !ranges && !recovery.backups().isEmpty())
+                .ifPresent(copies -> shell().say("\n" + copies.sentence()));
         return ExitCode.DONE;
     }
 

@@ -126,6 +126,11 @@ public final class RestoreCommand extends OperationCommand {
                     "Instance to restore on; it becomes the primary (default: one that can read the backup, the primary first).")
     private @Nullable InstanceId instance;
 
+    @Option(
+            names = "--accept-invalid-databases",
+            description = "Go on although a DROP DATABASE has left a database invalid at the target.")
+    private boolean acceptsInvalid;
+
     public RestoreCommand(Shell shell) {
         super(shell);
     }
@@ -138,6 +143,11 @@ public final class RestoreCommand extends OperationCommand {
     @Override
     public Duration patience() {
         return Duration.ofDays(2);
+    }
+
+    @Override
+    public boolean showsProgress() {
+        return true;
     }
 
     @Override
@@ -173,6 +183,7 @@ public final class RestoreCommand extends OperationCommand {
                 Optional.ofNullable(backup),
                 Optional.ofNullable(timeline),
                 exclusive ? Optional.of(true) : Optional.empty(),
-                Optional.ofNullable(instance).map(InstanceId::value));
+                Optional.ofNullable(instance).map(InstanceId::value),
+                Optional.of(true).filter(_ -> acceptsInvalid));
     }
 }

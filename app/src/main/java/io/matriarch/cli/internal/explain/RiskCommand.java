@@ -89,6 +89,7 @@ public final class RiskCommand extends ClientCommand {
         risk.findings()
                 .forEach(finding ->
                         lines.add("  %s (%s): %s".formatted(finding.severity(), finding.code(), finding.message())));
+        risk.backupCopies().ifPresent(copies -> lines.add("  " + copies.sentence()));
         risk.lastProof()
                 .ifPresent(proof ->
                         lines.add("  last passed drill: %s ago; backup %s (%s) and %s of WAL were restored in %s"

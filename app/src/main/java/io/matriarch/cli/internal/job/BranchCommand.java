@@ -100,6 +100,11 @@ public final class BranchCommand extends CommandGroup {
                         "Instance on whose host the copy is made (default: a standby that can read the repository, else the primary).")
         private @Nullable InstanceId instance;
 
+        @Option(
+                names = "--accept-invalid-databases",
+                description = "Go on although a DROP DATABASE has left a database invalid at the target.")
+        private boolean acceptsInvalid;
+
         Create(Shell shell) {
             super(shell);
         }
@@ -114,7 +119,8 @@ public final class BranchCommand extends CommandGroup {
                             Optional.ofNullable(at),
                             Optional.ofNullable(ttl).map(Duration::toSeconds),
                             Optional.ofNullable(port),
-                            Optional.empty()),
+                            Optional.empty(),
+                            Optional.of(true).filter(_ -> acceptsInvalid)),
                     AnswerBody.class);
         }
 

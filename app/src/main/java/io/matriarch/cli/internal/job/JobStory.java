@@ -115,7 +115,7 @@ final class JobStory {
 
     private void show(OperationsBody.Running running) {
         var now = "%s: %s".formatted(running.description(), running.phase());
-        var line = now + running.waitsFor().replaceFirst("^.*?( \\(\\d+ %\\))?$", "$1");
+        var line = now + running.waitsFor().replaceFirst("^.*?(, from backup .*| \\(\\d+ %\\))?$", "$1");
         if (!now.equals(phase)
                 || (!line.equals(progress) && elapsed().minus(toldAt).compareTo(BETWEEN_PERCENTAGES) >= 0)) {
             shell.say(prefix() + line);

@@ -37,7 +37,9 @@ public abstract class OperationCommand extends PlannedCommand {
             return ExitCode.DONE;
         }
         var answer = begin(server);
-        var story = new OperationStory(server, forText()).endingAnyhow(this::onlyHasToEnd);
+        var story = new OperationStory(server, forText())
+                .endingAnyhow(this::onlyHasToEnd)
+                .showingProgress(showsProgress());
         var parting = "the operation continues on the server; see matriarch events " + cluster();
         var exitCode = noWait
                 ? story.begin(answer)
@@ -55,6 +57,11 @@ public abstract class OperationCommand extends PlannedCommand {
     public boolean previews(ServerClient server) {
         output().plan(begin(server));
         return true;
+    }
+
+    /** Whether its operation works for long between two events. */
+    public boolean showsProgress() {
+        return false;
     }
 
     /** What an answer without events means. */

@@ -12,6 +12,7 @@ import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.EventBody;
 import io.matriarch.http.wire.EventsBody;
+import io.matriarch.http.wire.internal.OperationsBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.text.Amounts;
@@ -31,11 +32,15 @@ public final class OperationStory {
     /** Where the processors are few, whoever looks on takes them from those who hand over; most of that is over by then. */
     private static final Duration FIRST_REST = Duration.ofMillis(700);
 
+    private static final Duration PROGRESS = Duration.ofSeconds(5);
+
     private final ServerClient server;
     private final Shell shell;
     private final EventPrinter printer;
     private final List<JsonNode> told = new ArrayList<>();
     private Predicate<OperationId> mayFail = _ -> false;
+    private boolean showsProgress;
+    private String lastProgress = "";
 
     public OperationStory(ServerClient server, Shell shell) {
         this.server = server;
@@ -46,6 +51,11 @@ public final class OperationStory {
     /** These operations are being aborted, so their failure counts as a success. */
     OperationStory endingAnyhow(Predicate<OperationId> which) {
         mayFail = which;
+        return this;
+    }
+
+    OperationStory showingProgress(boolean shows) {
+        showsProgress = shows;
         return this;
     }
 
@@ -80,7 +90,14 @@ public final class OperationStory {
         var patience = new Patience(shell);
         var giveUpAt = shell.deadline(timeout);
         var next = answer.sequence() + 1;
+        var progressAt = shell.deadline(PROGRESS);
         while (!shell.isPast(giveUpAt)) {
+            if (showsProgress && shell.isPast(progressAt)) {
+                tellProgress(
+                        patience.ask(() -> server.get(Paths.cluster(cluster) + "/operations", OperationsBody.class)),
+                        operation);
+                progressAt = shell.deadline(PROGRESS);
+            }
             var path = Paths.events(cluster, next);
             var page = patience.ask(() -> server.get(path, EventsBody.class));
             for (var event : page.events()) {
@@ -96,6 +113,17 @@ public final class OperationStory {
         throw CliFailure.failed(
                 "operation %s did not finish within %s; it continues on the server, see matriarch events %s"
                         .formatted(operation, Amounts.seconds(timeout), cluster));
+    }
+
+    private void tellProgress(OperationsBody running, OperationId operation) {
+        running.operations().stream()
+                .filter(one ->
+                        one.id().equals(operation.value()) && !one.waitsFor().equals(lastProgress))
+                .findFirst()
+                .ifPresent(one -> {
+                    lastProgress = one.waitsFor();
+                    shell.say("%13swaiting for %s".formatted("", lastProgress));
+                });
     }
 
     /** {@code answer} with all events that have been printed. */

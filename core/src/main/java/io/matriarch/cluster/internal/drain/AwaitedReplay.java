@@ -74,8 +74,7 @@ public record AwaitedReplay(Drain ofPrimary, List<InstanceId> standbys, Instant 
                 ? !upgrade.plan().dryRun()
                         && upgrade.result(upgrade.plan().primary(), UpgradeStep.REHEARSE)
                                 .filter(result -> result.failure().isEmpty()
-                                        && (result.lostSlots().isEmpty()
-                                                || upgrade.plan().dropSlots()))
+                                        && upgrade.plan().objectionTo(result).isEmpty())
                                 .isPresent()
                 : upgrade.phase() == UpgradePhase.STOPPING || upgrade.phase() == UpgradePhase.UPGRADING;
     }

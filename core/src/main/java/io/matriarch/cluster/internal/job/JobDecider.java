@@ -199,7 +199,12 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                 "restore a copy%s to %s, and keep it running for %s%s"
                         .formatted(
                                 size,
-                                branch.restoration().map(Restoration::sentence).orElse("the present"),
+                                branch.restoration()
+                                        .map(Restoration::sentence)
+                                        .orElse("the present"
+                                                + likelyBackup(targets.getFirst())
+                                                        .map(backup -> ", from backup " + backup.label())
+                                                        .orElse("")),
                                 Amounts.duration(branch.ttl()),
                                 lags(context, targets.getFirst())
                                         ? "; on this host it has the inventory's passwords, and does not follow revocations inside databases"

@@ -6,6 +6,7 @@ import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.backup.BackrestOptions;
 import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.internal.job.SideJob;
 import java.util.List;
@@ -36,6 +37,11 @@ public final class JobDirectives {
         // Until an upgrade is confirmed, its rollback may need the backups from before it.
         var upgrades = state.majorUpgrade().isPresent()
                 && state.settings().around().backups().isPresent();
+        var isMirrored = state.settings()
+                .around()
+                .backups()
+                .flatMap(BackrestOptions::mirrored)
+                .isPresent();
         var primary = state.leader()
                 .map(leader -> context.seen().node(leader.instance()).storage().integrityOrNone())
                 .orElse(IntegrityReport.NONE);
@@ -50,7 +56,7 @@ public final class JobDirectives {
                     own,
                     own.isEmpty() ? List.of() : primary.prepared(),
                     state.isLedBy(id) ? working : List.of(),
-                    state.isLedBy(id) && (restores || upgrades),
+                    (state.isLedBy(id) || isMirrored) && (restores || upgrades),
                     damaged.stream()
                             .filter(backup -> backup.isOf(id) && !state.isLedBy(id))
                             .toList());

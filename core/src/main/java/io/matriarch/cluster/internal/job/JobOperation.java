@@ -100,8 +100,12 @@ public record JobOperation(DecisionContext context, IntegrityState.RunningJob ru
         if (!context.seen().node(host()).isAttached()) {
             return new Progress("unreachable", since, "the agent of " + host(), agentDeadline(), "it fails");
         }
-        var percent =
-                status().flatMap(JobStatus::percent).map(" (%d %%)"::formatted).orElse("");
+        var percent = status().flatMap(JobStatus::recovered)
+                        .map(data -> ", from " + data.sentence())
+                        .orElse("")
+                + status().flatMap(JobStatus::percent)
+                        .map(" (%d %%)"::formatted)
+                        .orElse("");
         return new Progress(
                 status().map(JobStatus::phase).orElse("starting"),
                 since,

@@ -10,6 +10,7 @@ import io.matriarch.http.internal.route.Bodies;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
+import io.matriarch.http.internal.route.Journal;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.RestoreRequest;
@@ -68,7 +69,14 @@ public record RestoreResource(RestorePlanning planning) {
                                         .isPresent()),
                         false,
                         Optional.empty()))
-                .thenApply(planner -> Answers.json(200, RecoveryBody.of(planner)));
+                .thenCompose(planner -> planning.gateway()
+                        .view(call.cluster())
+                        .thenApply(view -> Answers.json(
+                                200,
+                                RecoveryBody.of(
+                                        planner,
+                                        view.orElseThrow(() -> Journal.noSuchCluster(call.cluster())),
+                                        planning.clock().instant()))));
     }
 
     /** If no agent has answered, the one that restores chooses by its own repositories. */
@@ -233,6 +241,6 @@ public record RestoreResource(RestorePlanning planning) {
                 value -> new Restoration(target, restoration.backup(), timeline, value));
         return new ClusterCommand.Restore(
                 body.instance().map(value -> CommandResource.checked("/instance", value, InstanceId::parse)),
-                exclusive);
+                exclusive.acceptingInvalid(body.acceptInvalidDatabases().orElse(false)));
     }
 }

@@ -140,8 +140,14 @@ public final class RiskMetrics {
             // It follows from the inventory alone.
             case "pools-exceed-connections" -> "";
             case "condition", "clock-differs", "access-rule-bypassed" -> "condition";
-            case "backup-old", "no-backup", "not-archived", "archive-failing", "archive-behind", "backup-damaged" ->
-                "backup";
+            case "backup-old",
+                    "no-backup",
+                    "not-archived",
+                    "archive-failing",
+                    "archive-behind",
+                    "backup-damaged",
+                    "backups-on-one-host",
+                    "mirror-behind" -> "backup";
             case "archive-gap" -> "archive-gap";
             case "drill-failed", "drill-overdue" -> "drill";
             case "page-damage" -> "pages";

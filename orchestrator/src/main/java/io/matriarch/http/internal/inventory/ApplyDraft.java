@@ -60,6 +60,9 @@ record ApplyDraft(
         repositories.forEach((cluster, verdict) -> verdict.notices()
                 .forEach(what -> notices.add(
                         new ApplyBody.Notice("adjusted", cluster + ".pgbackrest_repo", 0, cluster + ": " + what))));
+        repositories.forEach((cluster, verdict) -> verdict.mirrorNote()
+                .ifPresent(what -> notices.add(
+                        new ApplyBody.Notice("adjusted", cluster + ".pgbackrest_repo", 0, cluster + ": " + what))));
         return notices;
     }
 

@@ -42,14 +42,12 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.TestedVersions;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.discard.Destruction;
-import io.matriarch.repository.internal.RepositoryCheck;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -95,11 +93,11 @@ final class ApplyPlanning {
             boolean moveEtcd,
             boolean dryRun) {
         return drifts(inventory, views, after)
-                .thenCompose(drifts -> withDefaults(inventory, views, after)
-                        .thenCompose(whole -> journal.async(() -> draft(whole, views, drifts, conflicts, moveEtcd))))
-                .thenCompose(draft -> after.isEmpty()
-                        ? tryRepositories(draft, inventory, views, dryRun)
-                        : CompletableFuture.completedStage(draft));
+                .thenCompose(drifts ->
+                        journal.async(() -> draft(withDefaults(inventory, views), views, drifts, conflicts, moveEtcd)))
+                .thenCompose(draft -> repositories
+                        .map(probes -> new RepositoryTrial(probes, inventory, states(views)).run(draft, after, dryRun))
+                        .orElseGet(() -> CompletableFuture.completedStage(draft)));
     }
 
     /**
@@ -145,17 +143,13 @@ final class ApplyPlanning {
         }
     }
 
-    private CompletionStage<Inventory> withDefaults(Inventory declared, List<ClusterView> views, String after) {
+    private static Inventory withDefaults(Inventory declared, List<ClusterView> views) {
         var current = states(views);
         var conditions = new TreeMap<ClusterName, List<String>>();
         views.forEach(view -> view.live()
                 .map(AccessNotices::reported)
                 .ifPresent(all -> conditions.put(view.state().name(), all)));
-        return repositories
-                .map(probes -> probes.expiringByDefault(declared, current, after))
-                .orElseGet(() -> CompletableFuture.completedStage(Set.of()))
-                .thenCompose(wouldExpire -> journal.async(
-                        () -> AccessNotices.decided(declared.withDefaults(current, wouldExpire), current, conditions)));
+        return AccessNotices.decided(declared.withDefaults(current), current, conditions);
     }
 
     private static SortedMap<ClusterName, ClusterState> states(List<ClusterView> views) {
@@ -272,44 +266,6 @@ final class ApplyPlanning {
                 (others, catalog) ->
                         Stream.concat(catalog.stream(), others.stream()).toList()));
         return all;
-    }
-
-    /** Only those that the file declares: a cluster is built with the default repository also where pgBackRest is missing. */
-    private CompletionStage<ApplyDraft> tryRepositories(
-            ApplyDraft draft, Inventory declared, List<ClusterView> views, boolean dryRun) {
-        if (repositories.isEmpty()) {
-            return CompletableFuture.completedStage(draft);
-        }
-        var managed = new TreeMap<ClusterName, ClusterState>();
-        views.stream()
-                .map(ClusterView::state)
-                .filter(state -> state.lifecycle() == Lifecycle.MANAGED)
-                .forEach(state -> managed.put(state.name(), state));
-        var checks = new ArrayList<RepositoryCheck>();
-        declared.clusters().forEach((name, cluster) -> {
-            var owners = draft.passwords().getOrDefault(name, List.of());
-            var newSecrets = Stream.of(1, 2)
-                    .filter(number -> owners.contains(DeclaredSecrets.REPOSITORIES.get(number - 1)))
-                    .toList();
-            RepositoryProbes.backups(cluster)
-                    .flatMap(_ -> draft.inventory().cluster(name))
-                    .flatMap(RepositoryProbes::backups)
-                    .ifPresent(backups -> checks.add(new RepositoryCheck(
-                            cluster.spec(),
-                            backups,
-                            cluster.backupSecrets(),
-                            Optional.ofNullable(managed.get(name)),
-                            newSecrets)));
-        });
-        return repositories.get().run(declared.file(), checks, !dryRun).thenApply(verdicts -> {
-            var errors = verdicts.values().stream()
-                    .flatMap(verdict -> verdict.errors().stream())
-                    .toList();
-            if (!errors.isEmpty()) {
-                throw InventoryRequests.refused(errors);
-            }
-            return draft.with(verdicts);
-        });
     }
 
     /** Nobody can lead without one, so a forgotten group shall not first show as a cluster that is never built. */

@@ -114,7 +114,10 @@ public record JobResource(RestorePlanning planning) {
                         .orElse(true),
                 "/port",
                 "expected a port from 1024 to 65535");
-        var asked = body.at().map(this::target).map(Restoration::to);
+        var asked = body.at()
+                .map(this::target)
+                .map(target -> Restoration.to(target)
+                        .acceptingInvalid(body.acceptInvalidDatabases().orElse(false)));
         var host = body.instance().map(JobResource::instance);
         boolean dryRun = body.dryRun().orElse(false);
         var command = new ClusterCommand.StartJob(new SideJob.Branch(asked, ttl, body.port()), host, dryRun);

@@ -34,6 +34,7 @@ public final class JobRequests {
      * @param at a time with its zone, or an age such as 10m. The present if absent
      * @param ttlSeconds default: 4 hours
      * @param dryRun answer with the plan, and start nothing
+     * @param acceptInvalidDatabases go on although a database is invalid at the target (default: false)
      */
     @Schema("BranchRequest")
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
@@ -47,5 +48,6 @@ public final class JobRequests {
             @Range(min = RequestLimits.LOWEST_BRANCH_PORT, max = RequestLimits.HIGHEST_PORT)
             Optional<Integer> port,
 
-            Optional<Boolean> dryRun) {}
+            Optional<Boolean> dryRun,
+            Optional<Boolean> acceptInvalidDatabases) {}
 }

@@ -3,6 +3,8 @@ package io.matriarch.http.wire.internal;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.explain.BackupCopies;
 import io.matriarch.http.wire.BackupBody;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.schema.Is;
@@ -21,13 +23,15 @@ import java.util.Optional;
  * @param backups oldest first, unusable ones included
  * @param problems the hosts and repositories that could not be read
  * @param omitted how many older backups a repository has that are not listed; absent if none
+ * @param copies absent unless the repository is a directory on each host
  */
 @Schema("Recovery")
 public record RecoveryBody(
         List<Range> ranges,
         List<Stored> backups,
         List<String> problems,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> omitted) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> omitted,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BackupCopies> copies) {
 
     /**
      * @param repository repo1, repo2, or former-HASH for one that is no longer declared
@@ -64,7 +68,7 @@ public record RecoveryBody(
             @Is(InstanceId.class) Optional<String> copiedFrom,
             Optional<String> whyNoStandby) {}
 
-    public static RecoveryBody of(RestorePlanner planner) {
+    public static RecoveryBody of(RestorePlanner planner, ClusterView view, Instant now) {
         var ranges = RestorableRange.of(planner).stream()
                 .map(range -> new Range(
                         range.from(),
@@ -92,6 +96,6 @@ public record RecoveryBody(
                 .flatMap(catalog -> catalog.repositories().stream())
                 .flatMap(repository -> repository.omitted().stream())
                 .max(Comparator.naturalOrder());
-        return new RecoveryBody(ranges, backups, planner.problems(), omitted);
+        return new RecoveryBody(ranges, backups, planner.problems(), omitted, BackupCopies.of(view, now));
     }
 }

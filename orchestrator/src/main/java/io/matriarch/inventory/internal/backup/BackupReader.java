@@ -4,6 +4,8 @@ import io.matriarch.calendar.Crontab;
 import io.matriarch.inventory.internal.defaults.ClusterDefaults;
 import io.matriarch.inventory.internal.variable.HostVariables;
 import io.matriarch.inventory.internal.variable.TypedReader;
+import io.matriarch.inventory.internal.variable.Value;
+import io.matriarch.inventory.yaml.YamlNode.Scalar;
 import io.matriarch.protocol.spec.BackupSchedule;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.NamedSetting;
@@ -50,7 +52,7 @@ public final class BackupReader {
                 .map(declared -> declared.with(new BackupOptionsReader(reader, host)::read))
                 .map(declared -> new DeclaredBackups(
                         declared.spec()
-                                .at(schedule.or(declared.spec()::schedule))
+                                .at(schedule.or(declared.spec()::schedule).filter(_ -> !isScheduleOff(host)))
                                 .withFirst(first),
                         declared.secrets()));
     }
@@ -91,7 +93,11 @@ public final class BackupReader {
      */
     private Optional<BackupSchedule> schedule(HostVariables host) {
         var key = host.get("pg_crontab").isPresent() ? "pg_crontab" : "node_crontab";
-        var rule = key + " must be a list of crontab(5) lines, such as 00 01 * * * pg-backup full";
+        if (isScheduleOff(host)) {
+            return Optional.empty();
+        }
+        var rule = key + " must be a list of crontab(5) lines, such as 00 01 * * * pg-backup full"
+                + (key.equals("pg_crontab") ? ", or off" : "");
         var entries = new ArrayList<BackupSchedule.Entry>();
         for (var line : host.get(key).map(at -> reader.list(at, rule)).orElse(List.of())) {
             reader.text(line, rule).ifPresent(text -> {
@@ -106,6 +112,15 @@ public final class BackupReader {
             });
         }
         return Optional.of(new BackupSchedule(entries)).filter(_ -> !entries.isEmpty());
+    }
+
+    private static boolean isScheduleOff(HostVariables host) {
+        return host.get("pg_crontab").filter(BackupReader::isOff).isPresent();
+    }
+
+    static boolean isOff(Value at) {
+        return at.node() instanceof Scalar scalar
+                && TypedReader.truth(scalar.text()).equals(Optional.of(false));
     }
 
     /** In Pigsty, /pg/backup is only a link to a directory below {@code pg_fs_backup}. */

@@ -6,8 +6,6 @@ import io.matriarch.protocol.internal.backup.BackrestOptions;
 import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSchedule;
 import io.matriarch.protocol.spec.BackupSpec;
-import io.matriarch.protocol.spec.BackupType;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,10 +18,8 @@ public record DeclaredBackups(BackupSpec spec, BackupSecrets secrets) {
      * Where nothing is said of the repository: below the directory of each instance, a full one each night. By that the older ones go, and
      * the WAL that only they need.
      */
-    public static final DeclaredBackups LOCAL = new DeclaredBackups(
-            BackupSpec.LOCAL.at(
-                    Optional.of(new BackupSchedule(List.of(new BackupSchedule.Entry("00 01 * * *", BackupType.FULL))))),
-            BackupSecrets.NONE);
+    public static final DeclaredBackups LOCAL =
+            new DeclaredBackups(BackupSpec.LOCAL.at(Optional.of(BackupSchedule.NIGHTLY)), BackupSecrets.NONE);
 
     DeclaredBackups with(UnaryOperator<BackupOptions> change) {
         return new DeclaredBackups(spec.with(change.apply(spec.options())), secrets);

@@ -30,10 +30,13 @@ public final class OriginReader {
                     + " If its source is gone for good, or once you have removed the source's jobs, add workers: true to pg_pitr";
 
     /** Each excludes the others; without any of them all archived WAL is applied. */
+    private static final String REHEARSAL =
+            "with archive: false the cluster is a rehearsal: it writes to no repository and begins with its subscriptions disabled. Unless workers is true, it runs no scheduled job or parallel query";
+
     private static final List<String> TARGETS = List.of("time", "lsn", "xid", "name");
 
-    private static final List<String> KEYS =
-            List.of("cluster", "type", "set", "timeline", "exclusive", "archive", "workers");
+    private static final List<String> KEYS = List.of(
+            "cluster", "type", "set", "timeline", "exclusive", "archive", "workers", "accept_invalid_databases");
 
     /** How the distribution goes about it; here a cluster is made as any other. */
     private static final List<String> NOT_NEEDED =
@@ -73,12 +76,16 @@ public final class OriginReader {
                         options.at(),
                         "pg_pitr applies only when the cluster is created; use matriarch restore for an existing cluster");
         var workers = options.get("workers").flatMap(reader::bool).orElse(false);
-        reader.findings().adjusted(options.at(), SUBSCRIPTIONS);
-        if (!workers) {
+        var archive = options.get("archive").flatMap(reader::bool);
+        var isRehearsal = !archive.orElse(true);
+        reader.findings().adjusted(options.at(), isRehearsal ? REHEARSAL : SUBSCRIPTIONS);
+        if (!workers && !isRehearsal) {
             reader.findings().adjusted(options.at(), NO_WORKERS);
         }
+        var acceptsInvalid =
+                options.get("accept_invalid_databases").flatMap(reader::bool).orElse(false);
         return Optional.of(new Origin(
-                cluster.get(), restoration.get(), options.get("archive").flatMap(reader::bool), Optional.of(workers)));
+                cluster.get(), restoration.get().acceptingInvalid(acceptsInvalid), archive, Optional.of(workers)));
     }
 
     /** A target that is misspelt would be none, and the cluster would begin with all that is in the archive. */

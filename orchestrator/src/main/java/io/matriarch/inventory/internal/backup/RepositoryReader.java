@@ -5,6 +5,7 @@ import io.matriarch.inventory.internal.variable.TypedReader;
 import io.matriarch.inventory.internal.variable.Value;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.internal.backup.BackrestOptions;
 import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BundleSpec;
@@ -32,6 +33,7 @@ final class RepositoryReader {
                     List.of(
                             "type",
                             "path",
+                            "mirror",
                             "block",
                             "bundle",
                             "bundle_limit",
@@ -135,6 +137,9 @@ final class RepositoryReader {
         } else if (options.flag("block", false)) {
             reader.findings().adjusted(options.get("block").orElseThrow(), "block is ignored: it requires bundle");
         }
+        options.get("mirror")
+                .flatMap(reader::bool)
+                .ifPresent(mirrors -> plain.put(BackrestOptions.MIRROR, mirrors ? "y" : "n"));
         var secrets = new TreeMap<String, Secret>();
         passed.read(PassedOptions.SECRET.stream().filter(isPassed).toList())
                 .forEach((name, value) -> secrets.put(name, new Secret(value)));
@@ -156,12 +161,9 @@ final class RepositoryReader {
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Secret> access) {
         var cipher = cipher();
         var retained = options.get("retention_full")
-                .flatMap(at -> reader.integer(at, 1, 9999, "retention_full must be an integer from 1 to 9999"))
+                .filter(at -> !BackupReader.isOff(at))
+                .flatMap(at -> reader.integer(at, 1, 9999, "retention_full must be an integer from 1 to 9999, or off"))
                 .map(Math::toIntExact);
-        if (options.get("retention_full").isEmpty()) {
-            reader.findings()
-                    .adjusted(options.value(), "retention_full is not set, so every full backup and its WAL are kept");
-        }
         var spec = new BackupSpec(
                 word("path", "a directory, such as /pg/backup", "(/[A-Za-z0-9._@+-]{1,255}){1,32}/?"),
                 retained.orElse(Retention.UNLIMITED),

@@ -1,9 +1,15 @@
 package io.matriarch.inventory.internal.defaults;
 
+import io.matriarch.inventory.DeclaredCluster;
+import io.matriarch.inventory.internal.variable.InventoryKey;
+import io.matriarch.inventory.internal.variable.InventoryKeys;
+import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A default that earlier releases did not have. {@link ChangedDefaults} lists them, and brings them to every cluster. */
 public interface ChangedDefault {
@@ -19,6 +25,17 @@ public interface ChangedDefault {
 
     /** What changes for the clients of a cluster that gets it and then has {@code settings}; empty if nothing does. */
     Optional<String> effect(ClusterSettings settings, List<InstanceSpec> members);
+
+    /** Whether the inventory has its key. */
+    default boolean isDeclaredIn(DeclaredCluster cluster) {
+        var isOfAnyHost =
+                InventoryKeys.names(InventoryKey.Scope.SAME_ON_ALL_HOSTS).contains(key());
+        return cluster.spec().instances().stream()
+                .filter(member -> isOfAnyHost || member.role() == DeclaredRole.PRIMARY)
+                .flatMap(member -> Stream.ofNullable(cluster.variables().get(member.id())))
+                .flatMap(variables -> Stream.ofNullable(variables.get(key())))
+                .anyMatch(node -> !(node instanceof YamlNode.Scalar scalar && scalar.kind() == YamlNode.Kind.NULL));
+    }
 
     /** Whether other keys than its own decide the matter. */
     default boolean isOverruledBy(ClusterSettings settings, List<InstanceSpec> members) {

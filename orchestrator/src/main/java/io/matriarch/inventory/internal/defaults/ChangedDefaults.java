@@ -2,13 +2,9 @@ package io.matriarch.inventory.internal.defaults;
 
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.internal.variable.Declarations;
-import io.matriarch.inventory.internal.variable.InventoryKey;
-import io.matriarch.inventory.internal.variable.InventoryKeys;
-import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolerSpec;
@@ -28,7 +24,11 @@ public final class ChangedDefaults {
 
     public static final ChangedDefault DURABILITY = new DefaultDurability();
 
-    public static final List<ChangedDefault> ALL = List.of(
+    public static final ChangedDefault MIRROR = new DefaultMirror();
+    public static final ChangedDefault SCHEDULE = new DefaultSchedule();
+
+    /** Those that the inventory of an adoption declares. It has no backups. */
+    public static final List<ChangedDefault> OF_SERVERS = List.of(
             DURABILITY,
             new DefaultPooling(),
             new DefaultSetting(
@@ -81,6 +81,10 @@ public final class ChangedDefaults {
                             .filter(_ -> !settings.around().services().isEmpty()),
                     _ -> Optional.empty()));
 
+    public static final List<ChangedDefault> ALL = Stream.concat(
+                    OF_SERVERS.stream(), Stream.of(MIRROR, new DefaultRetention(1), new DefaultRetention(2), SCHEDULE))
+            .toList();
+
     private ChangedDefaults() {}
 
     /** The cluster with each default that its inventory leaves open. {@code state} is what an {@code apply} would find. */
@@ -98,7 +102,7 @@ public final class ChangedDefaults {
     public static DeclaredCluster asFound(DeclaredCluster cluster, ClusterState state) {
         var settings = cluster.spec().settings();
         var kept = ALL.stream()
-                .filter(change -> hasKey(cluster, change.key()) && lacks(change, settings, members(cluster, state)))
+                .filter(change -> change.isDeclaredIn(cluster) && lacks(change, settings, members(cluster, state)))
                 .map(ChangedDefault::key)
                 .collect(Collectors.joining(","));
         var named = new TreeMap<>(settings.named().orElseGet(TreeMap::new));
@@ -108,7 +112,7 @@ public final class ChangedDefaults {
 
     /** Whether the inventory decides the matter. */
     public static boolean isDeclared(ChangedDefault change, DeclaredCluster cluster, ClusterState state) {
-        return hasKey(cluster, change.key())
+        return change.isDeclaredIn(cluster)
                 || change.isOverruledBy(cluster.spec().settings(), members(cluster, state));
     }
 
@@ -183,16 +187,6 @@ public final class ChangedDefaults {
     private static boolean lacks(ChangedDefault change, ClusterSettings settings, List<InstanceSpec> members) {
         return !change.isOverruledBy(settings, members)
                 && !change.appliedTo(settings, members).equals(settings);
-    }
-
-    private static boolean hasKey(DeclaredCluster cluster, String key) {
-        var isOfAnyHost =
-                InventoryKeys.names(InventoryKey.Scope.SAME_ON_ALL_HOSTS).contains(key);
-        return cluster.spec().instances().stream()
-                .filter(member -> isOfAnyHost || member.role() == DeclaredRole.PRIMARY)
-                .flatMap(member -> Stream.ofNullable(cluster.variables().get(member.id())))
-                .flatMap(variables -> Stream.ofNullable(variables.get(key)))
-                .anyMatch(node -> !(node instanceof YamlNode.Scalar scalar && scalar.kind() == YamlNode.Kind.NULL));
     }
 
     private static String wayBack(ChangedDefault change) {

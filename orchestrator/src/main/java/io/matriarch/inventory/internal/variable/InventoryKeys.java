@@ -411,7 +411,7 @@ public final class InventoryKeys {
         declare(key("pgbackrest_repo", CLUSTER, "", "Repositories by name."));
         declare(key(
                 "pgbackrest_init_backup", CLUSTER, true, "Take an initial backup as soon as the cluster is created."));
-        declare(key("pg_crontab", CLUSTER, "", "Backup schedule."));
+        declare(key("pg_crontab", CLUSTER, "", "Backup schedule, or `off`; by default a full backup at 01:00 UTC."));
         declare(key("node_crontab", CLUSTER, "", "Backup schedule, if there is no `pg_crontab`."));
     }
 

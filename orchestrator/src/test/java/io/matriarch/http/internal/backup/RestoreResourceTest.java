@@ -54,7 +54,8 @@ final class RestoreResourceTest {
                                     Optional.of(new Timeline(1)),
                                     false,
                                     Optional.of(
-                                            new Restoration.Source(new SystemIdentifier("7268616322854375442"), 15)))));
+                                            new Restoration.Source(new SystemIdentifier("7268616322854375442"), 15)),
+                                    Optional.empty())));
         }
     }
 

@@ -11,7 +11,6 @@ import io.matriarch.inventory.Inventories;
 import io.matriarch.inventory.InventoryNotice.Kind;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Secret;
-import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSchedule;
 import io.matriarch.protocol.spec.BackupSpec;
@@ -56,6 +55,10 @@ class BackupReaderTest {
     private static final BackupSpec NIGHTLY = BackupSpec.LOCAL.at(
             Optional.of(new BackupSchedule(List.of(new BackupSchedule.Entry("00 01 * * *", BackupType.FULL)))));
 
+    private static BackupSpec withDefaults(BackupSpec backups) {
+        return backups.at(NIGHTLY.schedule()).with(BackupOptions.NONE.withRepository(Map.of("mirror", "y")));
+    }
+
     private static Optional<BackupSpec> backupsWith(String... lines) {
         return orders(lines).spec().settings().around().backups();
     }
@@ -63,14 +66,14 @@ class BackupReaderTest {
     @Test
     void takesBackupsWhereARepositoryIsNamed() {
         assertThat(backupsWith("pg_rpo: 0")).isEmpty();
-        assertThat(backupsWith("pgbackrest_enabled: true")).contains(NIGHTLY);
+        assertThat(backupsWith("pgbackrest_enabled: true")).contains(withDefaults(NIGHTLY));
         assertThat(backupsWith("pgbackrest_enabled: false")).isEmpty();
         assertThat(
                         backupsWith(
                                 "pgbackrest_repo: { local: { path: /pg/backup, retention_full: 14, retention_full_type: time } }"))
-                .contains(new BackupSpec(Optional.of("/pg/backup"), 14, true));
+                .contains(withDefaults(new BackupSpec(Optional.of("/pg/backup"), 14, true)));
         assertThat(backupsWith("pgbackrest_method: nfs", "pgbackrest_repo: { nfs: { path: /nfs/backup } }"))
-                .contains(new BackupSpec(Optional.of("/nfs/backup"), Retention.UNLIMITED, false));
+                .contains(withDefaults(new BackupSpec(Optional.of("/nfs/backup"), 2, false)));
     }
 
     /** In older inventories the backups stand among all that a node does by the calendar. */
@@ -126,7 +129,7 @@ class BackupReaderTest {
                                 Optional.of("/pgbackrest"),
                                 14,
                                 true,
-                                Optional.empty(),
+                                NIGHTLY.schedule(),
                                 Optional.of(bucket),
                                 Optional.of(new BundleSpec(Optional.of(20L << 20), Optional.of(128L << 20))),
                                 Optional.of(1),

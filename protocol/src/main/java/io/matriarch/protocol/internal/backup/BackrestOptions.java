@@ -13,6 +13,9 @@ import java.util.stream.IntStream;
 /** A {@link BackupSpec} as options of pgBackRest. The agent writes them to its files, and {@code apply} tries them first. */
 public final class BackrestOptions {
 
+    /** Matriarch's own option of a repository: {@code y} or {@code n}, and absent in settings from before there were mirrors. */
+    public static final String MIRROR = "mirror";
+
     /** Pigsty's path in a bucket. */
     private static final String REMOTE_PATH = "/pgbackrest";
 
@@ -25,8 +28,6 @@ public final class BackrestOptions {
     /** Those of no repository that hold for every command. */
     public static SortedMap<String, String> global(BackupSpec backups) {
         var options = new TreeMap<String, String>();
-        // Beyond this, waiting WAL is dropped. It would otherwise fill the disk and stop PostgreSQL.
-        options.put("archive-push-queue-max", "4GiB");
         options.put("compress-type", "lz4");
         options.put("start-fast", "y");
         options.putAll(backups.options().global());
@@ -112,6 +113,7 @@ public final class BackrestOptions {
     public static SortedMap<String, String> inFile(BackupSpec backups, BackupSecrets secrets, int repository) {
         var options = repository(backups, repository);
         options.remove("block");
+        options.remove(MIRROR);
         secrets(secrets, repository).forEach((name, secret) -> options.put(name, secret.value()));
         return options;
     }
@@ -119,6 +121,19 @@ public final class BackrestOptions {
     /** False where {@code expire_auto} leaves the expiry to the operator. */
     public static boolean expires(BackupSpec backups) {
         return !"n".equals(backups.options().global().get("expire-auto"));
+    }
+
+    /** The repository that members can mirror: the first that is a directory. An operator's own expiry would not be on record. */
+    public static Optional<Integer> mirrorable(BackupSpec backups) {
+        return IntStream.rangeClosed(1, backups.repositories())
+                .filter(number -> expires(backups) && backups.type(number).equals("posix"))
+                .boxed()
+                .findFirst();
+    }
+
+    public static Optional<Integer> mirrored(BackupSpec backups) {
+        return mirrorable(backups)
+                .filter(number -> "y".equals(repository(backups, number).get(MIRROR)));
     }
 
     public static boolean wantsBlocks(BackupSpec backups, int repository) {

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param prepared the primary's answers for {@code run}
  * @param prepare for the primary: the jobs that wait for it, on whichever host
- * @param holdsExpiry for the primary: whether a backup is being restored or a major upgrade is open, so that none may expire
+ * @param holdsExpiry for the primary and the mirrors: whether a backup is being restored or a major upgrade is open, so that none may expire
  * @param damagedBackups of this standby's files, in repositories that only the primary may be able to read
  */
 public record JobOrders(

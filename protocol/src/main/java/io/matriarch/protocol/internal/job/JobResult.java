@@ -3,6 +3,7 @@ package io.matriarch.protocol.internal.job;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.internal.NameList;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,7 +47,13 @@ public record JobResult(
      * @param bytes of the backup's database
      * @param walBytes replayed
      */
-    public record Restored(String backup, long bytes, long walBytes, Duration copying, Duration replaying) {
+    public record Restored(
+            String backup,
+            long bytes,
+            long walBytes,
+            Duration copying,
+            Duration replaying,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> reached) {
         /** The measured time to restore. */
         public Duration total() {
             return copying.plus(replaying);

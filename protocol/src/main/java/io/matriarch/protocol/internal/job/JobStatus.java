@@ -2,6 +2,7 @@ package io.matriarch.protocol.internal.job;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.Recovered;
 import java.util.Optional;
 
 /**
@@ -12,4 +13,15 @@ import java.util.Optional;
  * @param result of a check or drill that has ended and cleaned up; of a branch that accepts connections, or has failed
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
-public record JobStatus(OperationId id, String phase, Optional<Integer> percent, Optional<JobResult> result) {}
+public record JobStatus(
+        OperationId id,
+        String phase,
+        Optional<Integer> percent,
+        Optional<JobResult> result,
+        Optional<Recovered> recovered) {
+
+    /** While no backup is being recovered. */
+    public JobStatus(OperationId id, String phase, Optional<Integer> percent, Optional<JobResult> result) {
+        this(id, phase, percent, result, Optional.empty());
+    }
+}

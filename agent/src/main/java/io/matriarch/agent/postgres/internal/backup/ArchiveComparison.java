@@ -104,7 +104,8 @@ final class ArchiveComparison {
                 history,
                 archiver,
                 archives,
-                !BackrestOptions.repository(declared, repository.number()).containsKey("path"));
+                !BackrestOptions.repository(declared, repository.number()).containsKey("path")
+                        && !BackrestOptions.mirrored(declared).equals(Optional.of(repository.number())));
     }
 
     /** A checkpoint would remove what the former primary has not archived while a large archive is listed for the first time. */

@@ -147,7 +147,8 @@ public final class ArchiveWatch {
                         ? status.flatMap(known -> known.trouble(backups.archiveTimeout()))
                         : Optional.of(String.join("; ", troubles)),
                 Optional.empty(),
-                Optional.of(unarchived == repositories.size()));
+                Optional.of(unarchived == repositories.size()),
+                Optional.empty());
     }
 
     private ArchiveComparison comparisonOf(BackrestRepository repository) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.backup.Catalog;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 /** One stanza in one repository, through a configuration file that names no other. */
 public final class BackrestRepository {
 
+    static final String PATH = "repo1-path=";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String IO_TIMEOUT = "--io-timeout=15";
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -54,13 +56,48 @@ public final class BackrestRepository {
         return name;
     }
 
-    Path configuration() {
+    public Path configuration() {
         return configuration;
     }
 
     /** 1 or 2, of one that is declared. */
-    int number() {
+    public int number() {
         return name.equals("repo2") ? 2 : 1;
+    }
+
+    public ClusterName cluster() {
+        return cluster;
+    }
+
+    /** Empty for a repository of another type than posix. */
+    public Optional<Path> directory() throws IOException {
+        var lines = Files.readAllLines(configuration);
+        return lines.stream()
+                .filter(line ->
+                        line.startsWith(PATH) && lines.stream().noneMatch(other -> other.startsWith("repo1-type=")))
+                .map(line -> Path.of(line.substring(PATH.length())))
+                .findFirst();
+    }
+
+    /** The text of archive.info in a directory that has this repository's passphrase. It can hold a key. */
+    public String archiveInfoIn(Path root) throws IOException {
+        return ask("--" + PATH + root, "repo-get", "archive/%s/archive.info".formatted(cluster));
+    }
+
+    /** Makes backup.info list the backups that are there. {@code expire} does that first, and without a retention nothing else. */
+    public void listBackupsAgain(ServerFiles files) throws IOException {
+        var copy = Path.of(configuration + ".listing");
+        files.configure(
+                copy,
+                Files.readAllLines(configuration).stream()
+                        .filter(line -> !line.startsWith("repo1-retention-"))
+                        .collect(Collectors.joining("\n", "", "\n")));
+        try {
+            new BackrestRepository(name, copy, cluster, commands)
+                    .run(List.of("--log-level-file=off", "--log-level-stderr=error", "expire"));
+        } finally {
+            Files.delete(copy);
+        }
     }
 
     List<String> command(List<String> words) {

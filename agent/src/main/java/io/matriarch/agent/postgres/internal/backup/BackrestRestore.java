@@ -16,10 +16,12 @@ import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
 import io.matriarch.agent.postgres.internal.wal.Timelines;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.Recovered;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestorePlan;
@@ -71,6 +73,9 @@ public final class BackrestRestore {
                             settings.instance(), sources.repositories().all(cluster), restoration),
                     source -> make(settings, operation, source, restoration, progress));
             return new Outcome.Done();
+        } catch (InvalidDatabases.Found invalid) {
+            return new Outcome.Failed(
+                    operation.equals(AgentReport.Outcome.FIRST) ? invalid.forNewCluster() : invalid.getMessage());
         } catch (IOException e) {
             return new Outcome.Failed(ServerFiles.describe(e));
         }
@@ -110,12 +115,16 @@ public final class BackrestRestore {
             new RestoreCheck(home, source, restoration.target(), false).require();
             new DataLayout(home.data(), files).prepare(target);
             copy(recovery, progress);
-            recovery.recover(
+            var bytes = source.plan().backup().bytes();
+            Consumer<Recovered> replayed =
+                    state -> progress.accept(new Progress(bytes, Optional.of(bytes), Optional.of(state)));
+            var end = recovery.recover(
                     isSameSystem ? new HistoryFiles(home.data(), files).highest() : new Timeline(1),
                     Files.exists(home.data().resolve("PG_VERSION")),
                     isOfSource(settings, target),
                     settings.postgresPassword(),
-                    _ -> {});
+                    (_, state) -> replayed.accept(state));
+            replayed.accept(end.recovered());
             new WalVolume(home.data(), files)
                     .moveOut(
                             target,
@@ -150,7 +159,10 @@ public final class BackrestRestore {
         recovery.copy(
                 tablespaces,
                 new BackrestFiles(home).directory().resolve("restore"),
-                share -> progress.accept(new Progress((long) (share * bytes), Optional.of(bytes))));
+                share -> progress.accept(new Progress(
+                        (long) (share * bytes),
+                        Optional.of(bytes),
+                        Optional.of(new Recovered(plan.backup().label(), Optional.empty())))));
     }
 
     /** Makes in {@code fresh} what pg_basebackup would: the newest backup on the way to {@code leader}, with the WAL that makes it consistent. */

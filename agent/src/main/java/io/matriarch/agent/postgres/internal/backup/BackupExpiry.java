@@ -35,10 +35,21 @@ public final class BackupExpiry {
         boolean stillOwns() throws IOException;
     }
 
+    /** One call of pgBackRest's {@code expire}. */
+    public interface Run {
+        void run() throws IOException;
+    }
+
+    /** Runs an expiry, and records what it has deleted. */
+    public interface Recorder {
+        void record(BackrestRepository repository, Run expiry) throws IOException;
+    }
+
     private record Due(List<String> command, BackupSpec declared, OwnerCheck check) {}
 
     private final Ticker ticker;
     private final ReentrantLock lock;
+    private final Recorder recorder;
     private final Map<BackrestRepository, Due> due = new ConcurrentHashMap<>();
 
     private volatile Deadline held;
@@ -46,7 +57,8 @@ public final class BackupExpiry {
     private volatile Optional<String> failure = Optional.empty();
 
     /** @param lock held during each backup and each expiry */
-    public BackupExpiry(Ticker ticker, ReentrantLock lock) {
+    public BackupExpiry(Ticker ticker, ReentrantLock lock, Recorder recorder) {
+        this.recorder = recorder;
         this.ticker = ticker;
         this.lock = lock;
         held = Deadline.in(Duration.ZERO, ticker);
@@ -54,6 +66,10 @@ public final class BackupExpiry {
 
     public void hold(boolean holds) {
         held = Deadline.in(holds ? HOLD : Duration.ZERO, ticker);
+    }
+
+    public boolean isHeld() {
+        return !held.hasPassed();
     }
 
     /** Once this is false after a hold, nothing expires any more. */
@@ -142,7 +158,9 @@ public final class BackupExpiry {
             if (held.hasPassed()) {
                 try {
                     if (command.getValue().check().stillOwns()) {
-                        repository.run(command.getValue().command());
+                        recorder.record(
+                                repository,
+                                () -> repository.run(command.getValue().command()));
                     }
                     due.remove(repository);
                 } catch (IOException e) {

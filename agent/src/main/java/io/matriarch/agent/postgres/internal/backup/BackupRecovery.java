@@ -22,6 +22,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.internal.disk.DiskLimits;
+import io.matriarch.protocol.spec.Recovered;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestorePlan;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -188,10 +190,14 @@ public record BackupRecovery(
      * @param protectsTablespaces whether a replayed CREATE TABLESPACE fails, as it would write to a location that may be in use
      * @param isCopy whether the source goes on beside it, or may
      * @param password the superuser's afterwards
-     * @return where replay has ended
+     * @throws InvalidDatabases.Found if a database is invalid at the target, unless that is accepted
      */
-    public Lsn recover(
-            Timeline highest, boolean protectsTablespaces, boolean isCopy, Secret password, Consumer<Double> share)
+    public End recover(
+            Timeline highest,
+            boolean protectsTablespaces,
+            boolean isCopy,
+            Secret password,
+            BiConsumer<Double, Recovered> progress)
             throws IOException {
         var plan = source.plan();
         var histories = new HistoryFiles(target, files);
@@ -210,17 +216,22 @@ public record BackupRecovery(
         supplyConfiguration();
         Tablespaces.freeze(target, protectsTablespaces);
         var isolation = new CopyIsolation(target);
+        var invalid = new InvalidDatabases(target, source, new WalDump(programs(), commands), files);
+        var reached = new ReachedTime(target, plan.backup(), new WalDump(programs(), commands));
         var statements = "ALTER ROLE %s PASSWORD %s\n%s"
                 .formatted(
                         Configuration.SUPERUSER,
                         Quoting.literal(ScramVerifier.of(password.value())),
-                        isCopy ? isolation.statements() : "");
+                        invalid.statement() + reached.statement() + (isCopy ? isolation.statements() : ""));
         FetchedWal fetched;
         try (var prefetch = new WalPrefetch(source.repository(), target, files)) {
             Periodic.during(() -> replay(statements, prefetch), () -> {
                 replayed.prune()
-                        .ifPresent(position -> share.accept(
-                                Math.min(1, position.bytesAheadOf(plan.backup().from()) / total)));
+                        .ifPresent(position -> progress.accept(
+                                Math.min(1, position.bytesAheadOf(plan.backup().from()) / total),
+                                reached.at(target.resolve("pg_wal")
+                                        .resolve(plan.path()
+                                                .nameOf(plan.archive().segmentOf(position))))));
                 requireReserves();
             });
             fetched = prefetch.fetched(plan);
@@ -244,8 +255,12 @@ public record BackupRecovery(
                             .formatted(history.begin(), early.get()));
         }
         fetched.requireUnused(history.current());
-        return history.begin();
+        invalid.requireNone(restoration, history.begin());
+        return new End(history.begin(), reached.atEnd());
     }
+
+    /** @param position where replay has ended */
+    public record End(Lsn position, Recovered recovered) {}
 
     /** Debian keeps the configuration outside the data directory, so a backup from before an adoption may have none. */
     private void supplyConfiguration() throws IOException {

@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -44,6 +45,7 @@ public final class Repositories {
     private static final Pattern LOCATION =
             Pattern.compile("repo1-(type|path|\\w+-(bucket|container|endpoint|account|host|port))=.*");
     private static final int MOST_FORMER = 3;
+    private static final Duration LONGEST_CATCH_UP = Duration.ofMinutes(10);
     private static final Duration FORMER_TIMEOUT = Duration.ofSeconds(30);
 
     /** The agent has one instance for clones and one for all else. */
@@ -56,6 +58,8 @@ public final class Repositories {
     private final Ticker ticker;
     private final Map<String, BackrestRepository> opened = new ConcurrentHashMap<>();
     private final Map<BackrestRepository, FutureTask<Catalog.Repository>> overdue = new ConcurrentHashMap<>();
+
+    private volatile Consumer<Duration> beforeReading = _ -> {};
 
     public Repositories(Home home, OsAccount account, Ticker ticker) {
         this.home = home;
@@ -133,6 +137,27 @@ public final class Repositories {
         }
     }
 
+    /** Makes the stanza that has been moved from that repository to {@code root} a former repository. */
+    public void addFormer(BackrestRepository repository, Path root) throws IOException {
+        var lines = movedTo(repository, root);
+        files.write(fileOf(backrest, lines), String.join("\n", lines) + "\n");
+    }
+
+    public void removeFormer(BackrestRepository repository, Path root) throws IOException {
+        Files.deleteIfExists(fileOf(backrest, movedTo(repository, root)));
+    }
+
+    private static List<String> movedTo(BackrestRepository repository, Path root) throws IOException {
+        return Files.readAllLines(repository.configuration()).stream()
+                .map(line -> line.startsWith(BackrestRepository.PATH) ? BackrestRepository.PATH + root : line)
+                .toList();
+    }
+
+    /** {@code action} is given a time limit, and brings a mirror up to date before each {@link #read}. */
+    public void beforeReading(Consumer<Duration> action) {
+        beforeReading = action;
+    }
+
     /** The lines of pgbackrest.conf with only that repository, as repository 1. */
     static List<String> linesOf(String number, List<String> lines) {
         return lines.stream().flatMap(line -> asOnly(number, line)).toList();
@@ -172,6 +197,7 @@ public final class Repositories {
     /** Reads them side by side. One that takes too long goes on, so that a later call finds its listing cached. */
     public Catalog read(List<BackrestRepository> repositories, Optional<Restoration> wanted, Duration timeout) {
         var deadline = Deadline.in(timeout, ticker);
+        beforeReading.accept(Collections.min(List.of(timeout.dividedBy(3), LONGEST_CATCH_UP)));
         var ofFormer = Deadline.in(Collections.min(List.of(timeout, FORMER_TIMEOUT)), ticker);
         var tasks = repositories.stream()
                 .map(repository -> startReading(repository, wanted))

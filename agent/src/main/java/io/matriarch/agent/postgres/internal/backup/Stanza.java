@@ -61,6 +61,10 @@ public record Stanza(
         return archives.stream().flatMap(archive -> archive.backups().stream());
     }
 
+    public List<String> labels() {
+        return backups().map(stored -> stored.backup().label()).toList();
+    }
+
     /** The one into which WAL comes. */
     Optional<Archive> current() {
         return archives.isEmpty() ? Optional.empty() : Optional.of(archives.getLast());

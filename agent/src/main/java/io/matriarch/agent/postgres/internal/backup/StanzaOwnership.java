@@ -94,15 +94,14 @@ public final class StanzaOwnership {
         var cluster = settings.instance().cluster();
         if (gate.isOff()) {
             throw new NotOwned(
-                    "WAL is not archived and no backup is taken, because of pg_pitr.archive: false; to start both, run `matriarch take-over %s`"
-                            .formatted(cluster));
+                    "WAL is not archived and no backup is taken, because pg_pitr.archive: false makes this cluster a rehearsal");
         }
         var stanza = readOrCreate(repository);
         var system = systemOf(stanza);
         var isOurSystem = system.equals(inspection.system());
         if (!owns(settings, repository, stanza) || !(isOurSystem || system.equals(settings.former()))) {
             throw new NotOwned(
-                    "the repository belongs to another cluster named %s (system identifier %s), so nothing is archived there; declare another path, or if that cluster is gone for good, run `matriarch take-over %s`"
+                    "the repository belongs to another cluster named %s (system identifier %s), so nothing is archived there; declare another path, or if that cluster is gone for good, run `matriarch take-over %s`, which ends that cluster's archiving"
                             .formatted(cluster, system.map(Object::toString).orElse("unknown"), cluster));
         }
         if (isOurSystem) {

@@ -25,7 +25,8 @@ public record OpenTransaction(String description, Duration age, boolean local) {
 
     /** Any client can choose its application name. */
     private static final String OF_CLIENT = "(usesysid <> 'postgres'::regrole"
-            + " OR (application_name NOT IN ('matriarch', 'matriarch-check') AND application_name NOT LIKE 'pgBackRest [%'))";
+            + " OR (application_name NOT IN ('matriarch', 'matriarch-check') AND application_name NOT LIKE 'pgBackRest [%'))"
+            + " AND (application_name <> 'matriarch-mirror' OR usesysid NOT IN (SELECT oid FROM pg_authid WHERE rolreplication))";
 
     /** An aggregate over the client backends in pg_stat_activity, with a line for each of the oldest transactions. */
     public static final String LONG_ONES =

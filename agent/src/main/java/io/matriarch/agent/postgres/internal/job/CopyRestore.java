@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres.internal.job;
 
 import io.matriarch.agent.postgres.internal.backup.BackrestRepository;
 import io.matriarch.agent.postgres.internal.backup.BackupRecovery;
+import io.matriarch.agent.postgres.internal.backup.InvalidDatabases;
 import io.matriarch.agent.postgres.internal.backup.RestoreCheck;
 import io.matriarch.agent.postgres.internal.backup.RestoreSources;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
@@ -9,6 +10,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.Preparation;
+import io.matriarch.protocol.spec.Recovered;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import java.io.IOException;
@@ -37,11 +39,12 @@ record CopyRestore(JobRun run, int niceness) {
                         timeline,
                         false));
         var target = new Restoration(
-                new RecoveryTarget.RestorePoint(
-                        Preparation.nameOf(run.directory().id())),
-                Optional.empty(),
-                timeline,
-                false);
+                        new RecoveryTarget.RestorePoint(
+                                Preparation.nameOf(run.directory().id())),
+                        Optional.empty(),
+                        timeline,
+                        false)
+                .acceptingInvalid(true);
         var source = oldest
                 ? RestoreSources.oldestWithAllTablespaces(
                         sources, run.host().home().data())
@@ -90,7 +93,10 @@ record CopyRestore(JobRun run, int niceness) {
         try {
             run.begin("restoring");
             var began = run.elapsed();
-            recovery.copy(tablespaces, directory.root().resolve("pgbackrest"), run::progress);
+            recovery.copy(
+                    tablespaces,
+                    directory.root().resolve("pgbackrest"),
+                    share -> run.progress(share, new Recovered(backup.label(), Optional.empty())));
             run.begin("replaying");
             var copied = run.elapsed();
             var end =
@@ -98,9 +104,12 @@ record CopyRestore(JobRun run, int niceness) {
             run.restored(new JobResult.Restored(
                     backup.label(),
                     backup.bytes(),
-                    end.bytesAheadOf(backup.from()),
+                    end.position().bytesAheadOf(backup.from()),
                     copied.minus(began),
-                    run.elapsed().minus(copied)));
+                    run.elapsed().minus(copied),
+                    end.recovered().reached()));
+        } catch (InvalidDatabases.Found invalid) {
+            throw new IOException(invalid.forBranch(), invalid);
         } catch (IOException e) {
             throw new IOException(
                     "backup %s in %s: %s"

@@ -5,6 +5,7 @@ import io.matriarch.protocol.internal.NameList;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.JobStatus;
 import io.matriarch.protocol.internal.job.Preparation;
+import io.matriarch.protocol.spec.Recovered;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -78,6 +79,15 @@ final class JobRun {
     /** @param share of the phase, of 1 */
     synchronized void progress(double share) {
         status = new JobStatus(directory.id(), status.phase(), Optional.of((int) (100 * share)), status.result());
+    }
+
+    synchronized void progress(double share, Recovered recovered) {
+        status = new JobStatus(
+                directory.id(),
+                status.phase(),
+                Optional.of((int) (100 * share)),
+                status.result(),
+                Optional.of(recovered));
     }
 
     void prepared(Preparation answer) {

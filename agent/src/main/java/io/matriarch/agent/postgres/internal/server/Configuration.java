@@ -527,31 +527,36 @@ public record Configuration(
     }
 
     private String connection(Upstream upstream, String name) {
+        return connection(settings, passwordFile, inherited.isPresent(), upstream, name);
+    }
+
+    /** For libpq, as the replication role. {@code name} is the session's application_name. */
+    public static String connection(
+            ServerSettings settings, Path passwordFile, boolean isAdopted, Upstream upstream, String name) {
+        var tls = new ServerTls(settings, Objects.requireNonNull(passwordFile.getParent()));
         var values = new ArrayList<String>();
         values.add("host=" + Quoting.connectionValue(upstream.address().value()));
         values.add("port=" + upstream.port());
-        values.add("user=" + Quoting.connectionValue(replicator()));
+        values.add("user="
+                + Quoting.connectionValue(
+                        settings.cluster().inside().replicationRole().value()));
         values.add("passfile=" + Quoting.connectionValue(passwordFile.toString()));
         values.add("application_name=" + Quoting.connectionValue(name));
         values.add("connect_timeout=3 keepalives=1 keepalives_idle=3 keepalives_interval=2 keepalives_count=3");
         values.add("tcp_user_timeout=8000 gssencmode=disable");
         // An adopted cluster may have certificates of its own.
         values.add(
-                inherited.isPresent()
+                isAdopted
                                 && settings.tls().isEmpty()
                                 && MemberSettings.isMember(settings, upstream)
-                                && !tls().towards(upstream).mode().isEncrypted()
+                                && !tls.towards(upstream).mode().isEncrypted()
                         ? "sslmode=prefer"
-                        : tls().conninfo(upstream));
+                        : tls.conninfo(upstream));
         return String.join(" ", values);
     }
 
     public ServerTls tls() {
         return new ServerTls(settings, Objects.requireNonNull(passwordFile.getParent()));
-    }
-
-    private String replicator() {
-        return settings.cluster().inside().replicationRole().value();
     }
 
     /** Libpq's password file. */

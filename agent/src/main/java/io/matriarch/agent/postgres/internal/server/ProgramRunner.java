@@ -34,6 +34,7 @@ public final class ProgramRunner {
     /** Of what is said beside it the end is kept, for an error is there. */
     private static final int MOST_ERRORS = 32 << 10;
 
+    private static final int NOT_FOUND = 127;
     private static final int IDLE_SAMPLES = 10;
 
     private static final Path NO_INPUT = Path.of("/dev/null");
@@ -198,6 +199,11 @@ public final class ProgramRunner {
             }
             for (var reader : readers) {
                 reader.join(Duration.ofSeconds(1));
+            }
+            // The programs that set priority and account start in any case, and exit with this.
+            if (process.exitValue() == NOT_FOUND
+                    && ProgramPath.find(words.getFirst()).isEmpty()) {
+                return new Ran.NotStarted(program + " is not installed");
             }
             return new Ran.Exited(process.exitValue(), output.text(), errors.text());
         } catch (InterruptedException e) {

@@ -154,6 +154,11 @@ public final class Sql implements AutoCloseable {
                     List.of());
         }
 
+        public Target withoutFallbacks() {
+            return new Target(
+                    address, port, database, user, password, from, options, tls, replication, socket, List.of());
+        }
+
         /** The same with {@link SuperuserSession#CATALOG_WORK}. */
         public Target forCatalogWork() {
             var all = options + SuperuserSession.CATALOG_WORK;

@@ -6,6 +6,12 @@ set -u
 directory=${0%/*} stanza=$1 wal=${2%/*} file=${2##*/}
 status=$wal/archive_status
 
+# The agent writes below how many free bytes WAL is dropped, and how many bytes of it may wait even then.
+if { read -r least_free most_waiting <"$directory/queue-limit"; } 2>/dev/null &&
+    [ $(($(stat -f -c '%a * %S' "$wal/"))) -lt "$least_free" ]; then
+    export PGBACKREST_ARCHIVE_PUSH_QUEUE_MAX="$most_waiting"
+fi
+
 use() { # REPOSITORY
     config=$directory/repo$1.conf
     [ -e "$directory/repo2.conf" ] || config=$directory/pgbackrest.conf

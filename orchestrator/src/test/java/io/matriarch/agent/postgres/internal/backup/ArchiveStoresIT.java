@@ -112,6 +112,28 @@ final class ArchiveStoresIT {
     }
 
     @Test
+    void withoutADeclaredLimitWalIsDroppedOnlyWhenItsDiskRunsLow() throws Exception {
+        try (var cluster = BackedUpHerd.of(stores, "pgbackrest_enabled: true")) {
+            var home = cluster.primary().home().directory();
+            stores.sh("chmod 0 %s/backup && echo 1 16777216 >%1$s/pgbackrest/queue-limit".formatted(home));
+            for (var i = 0; i < 4; i++) {
+                cluster.commitAndSwitch();
+            }
+            Eventually.asserting(
+                    Herd.LIMIT,
+                    () -> assertThat(cluster.primary().query("SELECT failed_count > 5 FROM pg_stat_archiver"))
+                            .isEqualTo("t"));
+            assertThat(cluster.primary().log()).doesNotContain("dropped WAL file");
+
+            stores.sh("echo %d 16777216 >%s/pgbackrest/queue-limit".formatted(1L << 60, home));
+            Eventually.asserting(Herd.LIMIT, () -> {
+                cluster.commitAndSwitch();
+                assertThat(cluster.primary().log()).contains("dropped WAL file");
+            });
+        }
+    }
+
+    @Test
     void aFileThatAlwaysFailsDoesNotLiftTheLimitOfTheQueue() throws Exception {
         try (var cluster = BackedUpHerd.of(stores, "pgbackrest_options: { archive_push_queue_max: 96MiB }")) {
             cluster.commitAndSwitch();

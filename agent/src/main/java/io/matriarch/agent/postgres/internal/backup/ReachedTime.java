@@ -1,0 +1,50 @@
+package io.matriarch.agent.postgres.internal.backup;
+
+import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.spec.Recovered;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The time to which a recovery has come. */
+final class ReachedTime {
+
+    private final Path file;
+    private final ArchiveReport.Backup backup;
+    private final WalDump wal;
+    private volatile Optional<Instant> last = Optional.empty();
+
+    ReachedTime(Path data, ArchiveReport.Backup backup, WalDump wal) {
+        file = data.resolve("matriarch.reached");
+        this.backup = backup;
+        this.wal = wal;
+    }
+
+    /** During replay, by the first commit of the segment that is being replayed. */
+    Recovered at(Path segment) {
+        try {
+            wal.read(
+                    List.of("--rmgr=Transaction", "--limit=1", segment.toString()),
+                    record -> last = WalDump.commitTimeOf(record).or(() -> last));
+        } catch (IOException replayedAndRemoved) {
+            // The last time holds until the next segment.
+        }
+        return new Recovered(backup.label(), last);
+    }
+
+    /** For single-user mode, after recovery. */
+    String statement() {
+        return "COPY (SELECT to_char(pg_last_xact_replay_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"')) TO %s (NULL '')\n"
+                .formatted(Quoting.literal(file.toString()));
+    }
+
+    Recovered atEnd() throws IOException {
+        var time = Files.readString(file).strip();
+        Files.delete(file);
+        return new Recovered(backup.label(), Optional.of(time.isEmpty() ? backup.endedAt() : Instant.parse(time)));
+    }
+}

@@ -1,0 +1,181 @@
+package io.matriarch.agent.postgres.internal.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.Backrest;
+import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.agent.BackupSecrets;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.BackupOptions;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.runtime.Ticker;
+import io.matriarch.testing.Eventually;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The mirror of two real servers, whose rounds the test starts. */
+final class MirrorIT {
+
+    private static final BackupOptions MIRRORED = BackupOptions.NONE.withRepository(Map.of("mirror", "y"));
+    private static final BackupSpec ENCRYPTED = new BackupSpec(
+            Optional.empty(),
+            1,
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(1),
+            Optional.empty(),
+            Optional.of(MIRRORED));
+
+    private record Member(Herd.Animal animal, Backrest backups) {
+
+        static Member of(Herd herd, int seq) {
+            return new Member(herd.member(seq), new Backrest(herd.member(seq).home(), Herd.account(), Ticker.system()));
+        }
+
+        ArchiveReport look() {
+            return backups.look(
+                    animal.settings(),
+                    animal.query("SELECT pg_is_in_recovery()").equals("f"));
+        }
+
+        /** Returns after a round of its mirror. */
+        List<String> repositories() {
+            look();
+            return backups.integrity().orElseThrow().catalog(animal.settings(), false).repositories().stream()
+                    .map(repository -> repository.name().replaceFirst("-.*", "") + " "
+                            + repository.archives().stream()
+                                    .mapToInt(archive -> archive.backups().size())
+                                    .sum())
+                    .toList();
+        }
+
+        void backUp() {
+            Herd.assertDone(backups.take(animal.settings(), BackupType.FULL, _ -> {}));
+        }
+
+        void promote() {
+            Herd.assertDone(animal.server().promote(Herd.LIMIT));
+        }
+    }
+
+    private static Herd herd(BackupSpec backups) {
+        var settings = ClusterSettings.defaults()
+                .withParameters(new TreeMap<>(Map.of("wal_keep_size", "0")))
+                .withPeriphery(Periphery.NONE.withBackups(Optional.of(backups)));
+        var herd = Herd.of(
+                2,
+                "",
+                settings,
+                new TreeMap<>(),
+                new BackupSecrets(Optional.empty(), backups.cipherRevision().map(_ -> new Secret("key"))));
+        herd.bootstrap(1);
+        herd.join(2, 1);
+        return herd;
+    }
+
+    @Test
+    void aSuccessorArchivesTheWalThatItsMirrorLacks() {
+        try (var herd = herd(ENCRYPTED)) {
+            var first = Member.of(herd, 1);
+            var second = Member.of(herd, 2);
+            first.backUp();
+            first.repositories();
+            Eventually.asserting(
+                    Herd.LIMIT, () -> assertThat(second.repositories()).containsExactly("repo1 1"));
+
+            first.animal.execute("CREATE TABLE t ()", "SELECT pg_create_restore_point('unmirrored')");
+            for (var i = 0; i < 4; i++) {
+                first.animal.execute("INSERT INTO t DEFAULT VALUES", "SELECT pg_switch_wal()", "CHECKPOINT");
+                var position = first.animal.query("SELECT pg_current_wal_flush_lsn()");
+                Eventually.asserting(
+                        Herd.LIMIT,
+                        () -> assertThat(second.animal.query(
+                                        "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(position)))
+                                .isEqualTo("t"));
+                second.animal.execute("CHECKPOINT");
+            }
+            Herd.assertDone(first.animal.server().kill());
+            second.promote();
+            second.look();
+
+            Herd.assertDone(second.backups.restore(
+                    second.animal.settings(),
+                    new OperationId("op"),
+                    Restoration.to(new RecoveryTarget.RestorePoint("unmirrored")),
+                    _ -> {}));
+        }
+    }
+
+    @Test
+    void aRepositoryWithAnotherKeyIsPutAsideUntilANewerBackupExpires() {
+        try (var herd = herd(ENCRYPTED)) {
+            var first = Member.of(herd, 1);
+            var second = Member.of(herd, 2);
+            first.backUp();
+            Herd.assertDone(first.animal.server().stop(Herd.LIMIT));
+            second.promote();
+            Herd.assertDone(second.animal.server().converge());
+            Herd.assertDone(first.animal.server().startStandby(second.animal.asUpstream()));
+            herd.awaitStreaming(1, 2);
+            second.backUp();
+            second.repositories();
+            Eventually.asserting(
+                    Herd.LIMIT, () -> assertThat(first.repositories()).containsExactly("repo1 1", "former 1"));
+            assertThat(second.repositories()).containsExactly("repo1 1");
+
+            second.backUp();
+            Eventually.asserting(
+                    Herd.LIMIT, () -> assertThat(first.repositories()).containsExactly("repo1 1"));
+            assertThat(first.look().backups()).isEqualTo(second.look().backups());
+        }
+    }
+
+    @Test
+    void aSharedDirectoryIsLeftAloneAndOnlyItsStanzaIsServed(@TempDir Path directory) throws Exception {
+        Herd.account().own(directory);
+        try (var herd = herd(new BackupSpec(Optional.of(directory.toString()), 2, false).with(MIRRORED))) {
+            var first = Member.of(herd, 1);
+            var second = Member.of(herd, 2);
+            first.backUp();
+            first.repositories();
+            Eventually.asserting(
+                    Herd.LIMIT,
+                    () -> assertThat(second.look().mirror().map(ArchiveReport.Mirror::state))
+                            .contains(ArchiveReport.Mirror.State.SHARED));
+            assertThat(second.animal.query("SELECT count(*) FROM pg_replication_slots WHERE temporary"))
+                    .isEqualTo("0");
+
+            var read = "SELECT matriarch.repository_read('%s', '%%s', 0, 9) IS NOT NULL"
+                    .formatted(first.animal.settings().instance());
+            try (var connection = first.animal.superuser()) {
+                assertThat(Sql.values(connection, read.formatted("archive/archive.info")))
+                        .as("another role")
+                        .doesNotContain("t");
+                Sql.values(connection, "SET SESSION AUTHORIZATION replicator");
+                assertThat(Sql.values(connection, read.formatted("archive/archive.info")))
+                        .containsExactly("t");
+                for (var path :
+                        List.of("archive/../../../../etc/passwd", "/etc/passwd", "../../etc/passwd", "archive/..")) {
+                    assertThat(Sql.values(connection, read.formatted(path)))
+                            .as(path)
+                            .doesNotContain("t");
+                }
+            }
+        }
+    }
+}
