@@ -20,7 +20,7 @@ final class ProceduresSystemIT {
     private static final int ORCHESTRATOR = 1;
     private static final List<Integer> DATABASE_HOSTS = List.of(2, 3, 4);
     private static final int REPOSITORY = 5;
-    private static final String AWAIT_QUIET = """
+    static final String AWAIT_QUIET = """
             timeout 180 sh -c 'until [ $(matriarch list | grep -c " streaming ") = 2 ] && matriarch operations | grep -q "^no operation"; do sleep 1; done'
             """;
     private static final String REMOTE_REPOSITORY = """
@@ -30,7 +30,7 @@ final class ProceduresSystemIT {
                         path: /home/admin/backups, cipher_type: aes-256-cbc, cipher_pass: sesame }
             """.indent(8);
 
-    private record Block(String language, String text) {}
+    record Block(String language, String text) {}
 
     @Test
     void fromTheFirstDayToADisaster() throws IOException, InterruptedException {
@@ -65,7 +65,8 @@ final class ProceduresSystemIT {
                     .orThrow();
             follow(hosts, List.of(blocks("getting-started.md").getFirst(), new Block("yaml", inventory)));
 
-            assertThat(follow(hosts, blocks("disaster-recovery.md"))).contains("hello", "last");
+            assertThat(follow(hosts, blocks("disaster-recovery.md", "All hosts are lost")))
+                    .contains("hello", "last");
 
             uninstall(hosts);
         }
@@ -102,7 +103,7 @@ final class ProceduresSystemIT {
                 .startsWith("17");
     }
 
-    private static TestHosts boot(Path deb) {
+    static TestHosts boot(Path deb) {
         var hosts = TestHosts.bootDebian13("procedures", "10.10.10", 10, REPOSITORY);
         hosts.copy(deb, ORCHESTRATOR, "/home/admin/" + deb.getFileName());
         hosts.copy(hosts.adminKey(), ORCHESTRATOR, "/home/admin/.ssh/id_ed25519");
@@ -116,8 +117,18 @@ final class ProceduresSystemIT {
     }
 
     /** Those with a language; the others are samples of output. */
-    private static List<Block> blocks(String page) throws IOException {
-        return BLOCK.matcher(Files.readString(Path.of("../docs", page)))
+    static List<Block> blocks(String page) throws IOException {
+        return blocksIn(Files.readString(Path.of("../docs", page)));
+    }
+
+    static List<Block> blocks(String page, String heading) throws IOException {
+        return blocksIn(Files.readString(Path.of("../docs", page))
+                .split("\n## " + heading + "\n", 2)[1]
+                .split("\n## ", 2)[0]);
+    }
+
+    private static List<Block> blocksIn(String text) {
+        return BLOCK.matcher(text)
                 .results()
                 .map(block -> new Block(
                         block.group(2), block.group(3).indent(-block.group(1).length())))
@@ -126,7 +137,7 @@ final class ProceduresSystemIT {
     }
 
     /** YAML is added to the inventory. Returns the output. */
-    private static String follow(TestHosts hosts, List<Block> blocks) {
+    static String follow(TestHosts hosts, List<Block> blocks) {
         var output = new StringBuilder();
         for (var block : blocks) {
             if (block.language().equals("yaml")) {
@@ -143,7 +154,7 @@ final class ProceduresSystemIT {
         return output.toString();
     }
 
-    private static String type(TestHosts hosts, String commands) {
+    static String type(TestHosts hosts, String commands) {
         var result = hosts.runAsAdmin(ORCHESTRATOR, commands);
         System.out.println("$ " + commands + "\n" + result.output());
         return result.orThrow();
