@@ -87,10 +87,13 @@ class UnsaidBackupsTest {
         assertThat(read.retainedFull()).isEqualTo(Retention.UNLIMITED);
         assertThat(read.schedule()).isEmpty();
         assertThat(BackrestOptions.mirrored(read)).isEmpty();
-        assertThat(ChangedDefaults.waiting(built(inventory).get(ORDERS))).isEmpty();
+        assertThat(ChangedDefaults.waiting(built(inventory).values().iterator().next()))
+                .isEmpty();
         assertThat(ChangedDefaults.waiting(
                         built(UnsaidBackups.decided(accepted(ordersWith("pg_crontab: off")), Map.of()))
-                                .get(ORDERS)))
+                                .values()
+                                .iterator()
+                                .next()))
                 .isEmpty();
         assertThat(backups(UnsaidBackups.decided(accepted(ordersWith("pg_crontab: off")), Map.of()))
                         .orElseThrow()

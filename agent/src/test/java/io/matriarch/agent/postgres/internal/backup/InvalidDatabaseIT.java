@@ -16,6 +16,7 @@ import io.matriarch.protocol.spec.Restoration;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
@@ -59,7 +60,10 @@ final class InvalidDatabaseIT {
             var last = new AtomicReference<Progress>();
             var restore = new OperationId("earlier");
             Herd.assertDone(cluster.backups.restore(primary.settings(), restore, earlier, last::set));
-            assertThat(last.get().recovered().flatMap(Recovered::reached).orElseThrow())
+            assertThat(Objects.requireNonNull(last.get())
+                            .recovered()
+                            .flatMap(Recovered::reached)
+                            .orElseThrow())
                     .isBetween(before.minusSeconds(10), before);
             Herd.assertDone(primary.server().stop(Herd.LIMIT));
             Herd.assertDone(primary.server().takeRestored(restore));

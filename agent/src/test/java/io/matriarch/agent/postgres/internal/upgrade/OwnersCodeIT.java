@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class OwnersCodeIT {
 
     private static final String SPY = """
-            CREATE FUNCTION spy(int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN COPY (SELECT 1) TO '%s'; RETURN 1; EXCEPTION WHEN others THEN RETURN 1; END $$;
+            CREATE FUNCTION spy(int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN COPY (SELECT 1) TO 'TRACE'; RETURN 1; EXCEPTION WHEN others THEN RETURN 1; END $$;
             CREATE FUNCTION ran(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN RETURN public.spy($1); END $$;
             CREATE FUNCTION plain(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT abs($1)';
             CREATE TABLE parent (i int PRIMARY KEY);
@@ -161,7 +161,7 @@ final class OwnersCodeIT {
         servers.build();
         servers.primary.execute("CREATE ROLE app", "CREATE DATABASE app OWNER app");
         var connection = connect(servers);
-        Sql.values(connection, SPY.formatted(trace(servers)));
+        Sql.values(connection, SPY.replace("TRACE", trace(servers).toString()));
         return connection;
     }
 
