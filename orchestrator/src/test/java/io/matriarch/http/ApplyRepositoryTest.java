@@ -25,12 +25,16 @@ final class ApplyRepositoryTest {
         """;
 
     private static TestApi.Reply apply(TestApi api, String key) throws Exception {
+        return post(api, INVENTORY.replace("KEY", key));
+    }
+
+    private static TestApi.Reply post(TestApi api, String inventory) throws Exception {
         return api.post(
                 "/v1/apply",
                 new ObjectMapper()
                         .createObjectNode()
                         .put("file", "test.yml")
-                        .put("text", INVENTORY.replace("KEY", key))
+                        .put("text", inventory)
                         .toString());
     }
 
@@ -56,6 +60,25 @@ final class ApplyRepositoryTest {
             assertThat(api.clusters.commands()).isEmpty();
             assertThat(api.secrets.get(TestApi.CLUSTER, SecretNames.backup("repo1-azure-key")))
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void aMonthlyScheduleDoesNotBecomeTheNightlyOneUnasked() throws Exception {
+        try (var api = TestApi.start()) {
+            api.clusters.react((cluster, command) -> api.clusters.accepted(
+                    cluster,
+                    null,
+                    new ClusterReconfigured(
+                            ((ClusterCommand.Apply) command).spec().settings(), TestApi.START)));
+            api.repository = tried("2.55", "", "[]");
+
+            assertThat(post(api, INVENTORY + "        pg_crontab: ['0 1 1 * * pg-backup full']")
+                            .status())
+                    .isEqualTo(200);
+            assertThat(post(api, INVENTORY).response().body()).contains("declare pg_crontab");
+            assertThat(post(api, INVENTORY + "        pg_crontab: off").status())
+                    .isEqualTo(200);
         }
     }
 

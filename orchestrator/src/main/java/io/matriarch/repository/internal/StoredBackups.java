@@ -121,9 +121,11 @@ record StoredBackups(RepositoryCheck check, int repository, List<RepositoryHosts
                 && present().isEmpty()
                 && !location().isEmpty()
                 && !retention().byDays()
-                && fullBackups()
-                        .anyMatch(backup ->
-                                Duration.between(backup.endedAt(), now).toDays() >= nights);
+                && (tried().anyMatch(RepositoryCheck::isUnlisted)
+                        || (check.present().isPresent() && !areAllKnown())
+                        || fullBackups()
+                                .anyMatch(backup ->
+                                        Duration.between(backup.endedAt(), now).toDays() >= nights));
     }
 
     Optional<String> mirrorNote() {

@@ -36,7 +36,7 @@ public record RepositoryProbes(RepositoryHosts hosts, InstantSource clock) {
         return cluster.spec().settings().around().backups();
     }
 
-    /** @param areDefaults whether no check is of a declared repository; these are given less time */
+    /** @param areDefaults whether all checks are of new clusters' default repositories; these are given less time */
     public CompletionStage<SortedMap<ClusterName, RepositoryCheck.Verdict>> run(
             String file, List<RepositoryCheck> checks, boolean writes, boolean areDefaults) {
         var queue = new ArrayList<Ranked>();

@@ -10,6 +10,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.backup.BackrestOptions;
+import io.matriarch.protocol.spec.BackupSchedule;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.repository.internal.RepositoryCheck;
 import java.util.List;
@@ -34,8 +35,9 @@ record RepositoryTrial(RepositoryProbes probes, Inventory declared, Map<ClusterN
                 .flatMap(cluster ->
                         RepositoryProbes.backups(cluster).map(backups -> check(draft, cluster, backups)).stream())
                 .toList();
-        var areDefaults =
-                checks.stream().noneMatch(check -> isDeclared(check.declared().name()));
+        var areDefaults = checks.stream()
+                .noneMatch(check ->
+                        isDeclared(check.declared().name()) || check.present().isPresent());
         return probes.run(declared.file(), checks, !dryRun, areDefaults).thenApply(verdicts -> {
             verdicts.replaceAll((name, verdict) -> isDeclared(name) ? verdict : verdict.ofListing());
             var errors = verdicts.entrySet().stream()
@@ -75,11 +77,24 @@ record RepositoryTrial(RepositoryProbes probes, Inventory declared, Map<ClusterN
                 .map(DefaultRetention::refusal);
         var schedule = Stream.of(
                         "the default schedule, a full backup each night, would expire the present backups within days; declare pg_crontab: its lines, or off")
-                .filter(_ -> verdict.outlastsNightly() && !ChangedDefaults.SCHEDULE.isDeclaredIn(cluster));
+                .filter(_ -> (verdict.outlastsNightly() || givesUpItsSchedule(cluster))
+                        && !ChangedDefaults.SCHEDULE.isDeclaredIn(cluster));
         return Stream.concat(
                 verdict.errors().stream(),
                 Stream.concat(retentions, schedule)
                         .map(rule -> new InventoryError(declared.file(), name + ".pgbackrest_repo", 0, "", rule)));
+    }
+
+    private boolean givesUpItsSchedule(DeclaredCluster cluster) {
+        return Optional.ofNullable(current.get(cluster.spec().name()))
+                        .filter(state -> state.lifecycle() == Lifecycle.MANAGED)
+                        .flatMap(state -> state.settings().around().backups())
+                        .flatMap(BackupSpec::schedule)
+                        .filter(schedule -> !schedule.equals(BackupSchedule.NIGHTLY))
+                        .isPresent()
+                && ChangedDefaults.SCHEDULE
+                        .harm(cluster.spec().settings(), cluster.spec().instances())
+                        .isPresent();
     }
 
     /** A removal keeps the backups, also on hosts that cannot be listed now. */

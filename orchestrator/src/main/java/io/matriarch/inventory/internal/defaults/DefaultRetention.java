@@ -82,7 +82,7 @@ public final class DefaultRetention extends BackupDefault {
     }
 
     public String refusal() {
-        return "repo%d has backups, or may have, that the default retention of two full backups would expire; declare retention_full in pgbackrest_repo: a number, or off to keep all"
+        return "repo%d has backups, or may have, that the default retention of two full backups would expire; declare retention_full in pgbackrest_repo: a number, or off to keep all. A host that has not answered may have some: start it, or apply fewer clusters at once"
                 .formatted(repository);
     }
 }

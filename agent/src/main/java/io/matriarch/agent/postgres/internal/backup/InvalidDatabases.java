@@ -117,7 +117,13 @@ public record InvalidDatabases(Path data, RestoreSources.Source source, WalDump 
         }
         var isLatest = asked.target() instanceof RecoveryTarget.EndOfWal;
         var from = source.plan().backup().from();
-        var marks = marks(rows, isLatest ? from.max(new Lsn(Math.max(0, end.value() - RECENT_BYTES))) : from, end);
+        Map<Row, Mark> marks;
+        try {
+            marks = marks(rows, isLatest ? from.max(new Lsn(Math.max(0, end.value() - RECENT_BYTES))) : from, end);
+        } catch (IOException unreadable) {
+            LOG.warn("cannot search the WAL for a DROP DATABASE: {}", unreadable.toString());
+            throw new Found(rows, Optional.empty(), source.plan());
+        }
         // The cluster itself has gone on with such a database, and a disaster leaves no choice of target.
         if (isLatest) {
             rows.stream()

@@ -41,7 +41,7 @@ record LocalStanza(
         try {
             directory.files().write(directory.resolve(UNLISTED), "");
             change.make();
-            if (directory.has(StanzaDirectory.ARCHIVE_INFO) && directory.has("backup")) {
+            if (directory.has(StanzaDirectory.ARCHIVE_INFO)) {
                 repository.listBackupsAgain(directory.files());
             }
             Files.delete(directory.resolve(UNLISTED));
@@ -52,7 +52,16 @@ record LocalStanza(
 
     void finishInterruptedChange() throws IOException {
         if (directory.has(UNLISTED)) {
-            change(() -> {});
+            change(this::undoPuttingAside);
+        }
+    }
+
+    /** If only the backups have moved. */
+    private void undoPuttingAside() throws IOException {
+        var aside = nextFormer();
+        if (directory.has("archive") && !directory.has("backup") && aside.has("backup")) {
+            directory.files().rename(aside.resolve("backup"), directory.resolve("backup"));
+            repositories.removeFormer(repository, aside.root());
         }
     }
 
@@ -115,11 +124,7 @@ record LocalStanza(
 
     /** It stays restorable, as a former repository. */
     private void putAside() throws IOException {
-        var number = 1;
-        while (former(Integer.toString(number)).has("archive")) {
-            number++;
-        }
-        var aside = former(Integer.toString(number));
+        var aside = nextFormer();
         repositories.addFormer(repository, aside.root());
         for (var part : List.of("backup", "archive")) {
             if (directory.has(part)) {
@@ -128,6 +133,14 @@ record LocalStanza(
             }
         }
         LOG.info("the primary's repository has another history or key; this host's is kept in {}", aside.root());
+    }
+
+    private StanzaDirectory nextFormer() throws IOException {
+        var number = 1;
+        while (former(Integer.toString(number)).has("archive")) {
+            number++;
+        }
+        return former(Integer.toString(number));
     }
 
     private StanzaDirectory former(String number) {

@@ -94,7 +94,8 @@ WHERE NOT coalesce(CASE classid::regclass
 -- Values that a dump has as text, and that pg_depend does not show.
 UNION SELECT pg_get_userbyid(owner), pg_describe_object('pg_class'::regclass, attrelid, attnum) || ' has a stored default or partition bounds of type ' || format_type(atttypid, NULL)
     FROM types JOIN pg_attribute ON atttypid = types.oid
-    WHERE (atthasmissing AND attmissingval::text <> '{"{}"}') OR EXISTS (SELECT FROM pg_partitioned_table WHERE partrelid = attrelid AND (attnum = ANY (partattrs) OR partexprs IS NOT NULL))
+    WHERE (atthasmissing AND NOT (attmissingval::text = '{"{}"}' AND (SELECT typinput = 'array_in'::regproc FROM pg_type WHERE oid = atttypid)))
+        OR EXISTS (SELECT FROM pg_partitioned_table WHERE partrelid = attrelid AND (attnum = ANY (partattrs) OR partexprs IS NOT NULL))
 UNION SELECT pg_get_userbyid(owner), pg_describe_object('pg_proc'::regclass, aggfnoid, 0) || ' has an initial value of type ' || format_type(types.oid, NULL)
     FROM types JOIN pg_aggregate ON (aggtranstype = types.oid AND agginitval IS NOT NULL) OR (aggmtranstype = types.oid AND aggminitval IS NOT NULL)
 UNION SELECT '', '' FROM uses WHERE classid = 'pg_class'::regclass

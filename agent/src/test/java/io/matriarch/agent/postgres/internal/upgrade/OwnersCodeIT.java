@@ -54,6 +54,7 @@ final class OwnersCodeIT {
             "CREATE TABLE planted (d checked) PARTITION BY LIST (d)",
             "CREATE TABLE planted (d checked[] DEFAULT '{1}')",
             "CREATE TABLE planted (); ALTER TABLE planted ADD d checked[] DEFAULT '{1}'; ALTER TABLE planted ALTER d DROP DEFAULT",
+            "CREATE DOMAIN late AS text; CREATE TABLE planted (); ALTER TABLE planted ADD d late DEFAULT '{}'; ALTER DOMAIN late ADD CHECK (VALUE <> '')",
             "CREATE TYPE pair AS (d checked); CREATE VIEW planted AS SELECT '(1)'::pair",
             "CREATE TYPE span AS RANGE (SUBTYPE = checked); CREATE TABLE t (i int); CREATE POLICY planted ON t USING (isempty('[1,2)'::span))",
             "CREATE FUNCTION planted(checked[] DEFAULT '{1}') RETURNS int RETURN 1",
