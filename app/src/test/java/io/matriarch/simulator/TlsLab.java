@@ -44,6 +44,19 @@ record TlsLab(Lab lab) {
 
     /** Has to succeed. */
     String matriarch(String... arguments) {
+        var ran = attempt(arguments);
+        assertThat(ran.status()).as(ran.output()).isZero();
+        return ran.output();
+    }
+
+    /** Whether an {@code apply} would be refused because a new agent has not reported its clients yet. */
+    boolean lacksClients() {
+        return attempt("apply", FILES.inventory().toString(), "--dry-run")
+                .output()
+                .contains("them yet");
+    }
+
+    private Ran attempt(String... arguments) {
         var command = new ArrayList<>(List.of(
                 "env",
                 "MATRIARCH_URL=" + lab.api().base(),
@@ -54,9 +67,7 @@ record TlsLab(Lab lab) {
                 "-jar",
                 OrchestratorProcess.ownJar().toString()));
         command.addAll(List.of(arguments));
-        var ran = run(command);
-        assertThat(ran.status()).as(ran.output()).isZero();
-        return ran.output();
+        return run(command);
     }
 
     /** Applies the inventory with these variables added. */

@@ -62,6 +62,7 @@ final class TlsSystemIT {
             run(lab, tls -> {
                 tls.restartOrchestrator("");
                 tls.await("the upgrade", () -> lab.hosts().stream().allMatch(TlsSystemIT::isUpgraded) && lab.isWell());
+                tls.await("the new agents to report their clients", () -> !tls.lacksClients());
                 assertThat(tls.apply())
                         .as("the apply that takes the changed defaults")
                         .doesNotContain("pg_tls");

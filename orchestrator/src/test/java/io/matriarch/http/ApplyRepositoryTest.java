@@ -75,10 +75,10 @@ final class ApplyRepositoryTest {
 
             assertThat(post(api, INVENTORY + "        pg_crontab: ['0 1 1 * * pg-backup full']")
                             .status())
-                    .isEqualTo(200);
+                    .isEqualTo(202);
             assertThat(post(api, INVENTORY).response().body()).contains("declare pg_crontab");
             assertThat(post(api, INVENTORY + "        pg_crontab: off").status())
-                    .isEqualTo(200);
+                    .isEqualTo(202);
         }
     }
 
