@@ -46,6 +46,13 @@ final class ApplyRepositoryTest {
                 true);
     }
 
+    private static void recordEachApply(TestApi api) {
+        api.clusters.react((cluster, command) -> api.clusters.accepted(
+                cluster,
+                null,
+                new ClusterReconfigured(((ClusterCommand.Apply) command).spec().settings(), TestApi.START)));
+    }
+
     @Test
     void refusesBeforeAnythingIsStored() throws Exception {
         try (var api = TestApi.start()) {
@@ -66,11 +73,7 @@ final class ApplyRepositoryTest {
     @Test
     void aMonthlyScheduleDoesNotBecomeTheNightlyOneUnasked() throws Exception {
         try (var api = TestApi.start()) {
-            api.clusters.react((cluster, command) -> api.clusters.accepted(
-                    cluster,
-                    null,
-                    new ClusterReconfigured(
-                            ((ClusterCommand.Apply) command).spec().settings(), TestApi.START)));
+            recordEachApply(api);
             api.repository = tried("2.55", "", "[]");
 
             assertThat(post(api, INVENTORY + "        pg_crontab: ['0 1 1 * * pg-backup full']")
@@ -85,11 +88,7 @@ final class ApplyRepositoryTest {
     @Test
     void keepsARepositoryUntilItsChangeHasBeenTried() throws Exception {
         try (var api = TestApi.start()) {
-            api.clusters.react((cluster, command) -> api.clusters.accepted(
-                    cluster,
-                    null,
-                    new ClusterReconfigured(
-                            ((ClusterCommand.Apply) command).spec().settings(), TestApi.START)));
+            recordEachApply(api);
             api.repository = tried("2.45", "", "[{\"db\":[{\"system-id\":7268616322854375442}]}]");
             assertThat(apply(api, "hunter2").response().body())
                     .contains("replace the present archive_command", "block is ignored");

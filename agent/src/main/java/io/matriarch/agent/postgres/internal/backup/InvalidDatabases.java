@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * DROP DATABASE marks its database invalid outside of its transaction, before it waits for a checkpoint. A recovery that stops just before that commit has
- * a database to which nobody can connect. This finds those, and the position before the mark.
+ * a database that refuses connections. This finds such databases, and the position before the mark.
  */
 public record InvalidDatabases(Path data, RestoreSources.Source source, WalDump wal, ServerFiles files) {
 

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the primary's retention has deleted from a stanza. A mirror deletes that and nothing else, and nobody copies it again. The file lies beside
+ * What the primary's retention has deleted from a stanza. A mirror deletes that and nothing else, and no member copies it again. The file lies beside
  * {@code archive.info}, so that it ends with the stanza. Each line is the first and the last key of a range.
  */
 final class ExpiryRecord {

@@ -190,7 +190,7 @@ public final class LocalUpgrade implements UpgradeSteps {
             return new StepResult(order.step(), Optional.empty(), notes, List.of(), Optional.of(made));
         }
 
-        /** An owner can change its schema until the shutdown, so the server is started once more, for nobody else. */
+        /** An owner can change its schema until the shutdown, so the server is started once more, on a private socket. */
         private OwnersCode searchOldServer(UpgradePrograms programs) throws IOException {
             var code = new OwnersCode(order.trustedRoles());
             var socket = ServerFiles.socket(programs.sockets(), UpgradePrograms.PORT);
