@@ -267,7 +267,9 @@ static int64_t enforce_deadline(void) {
     if (!continued && since(vigil.deadline) - GRACE < vigil.freeze) {
         return continue_freezing(scan);
     }
-    kill(scan.postmaster, SIGKILL);
+    /* All stop first, because the postmaster's death ends every wait for standbys. */
+    kill(scan.postmaster, SIGSTOP);
+    scan_server(SIGSTOP);
     killing = true;
     killing_since = now();
     return 0;

@@ -185,6 +185,9 @@ final class AgentLoop {
                 && !Orders.isSucceeded(state.channels(), channel)) {
             failures.isolate("catalog changes", () -> outlets.server().order(order));
         }
+        if (input instanceof Input.Received(var _, ToAgent.StopConsumers order)) {
+            outlets.server().order(order);
+        }
         var step = decide(input);
         for (var action : step.actions()) {
             if (action instanceof Action.KeepConfig(var config) && !config.equals(storedConfig)) {

@@ -203,6 +203,7 @@ public final class AgentMain {
             server.handsOff(config.keepsHandsOff());
             server.guardDisks();
             server.watchDependencies(troubles.of(Condition.Code.DEPENDENCY_BROKEN));
+            server.watchReplication(troubles::report);
             var backups = new Backrest(home, account, ticker);
             var process = new AgentProcess(
                     config,

@@ -191,6 +191,7 @@ final class AgentProcess {
                     state -> {
                         led = state.lastLed(led, ticker.nanos());
                         server.handsOff(state.config().keepsHandsOff());
+                        state.pledge().assignment().ifPresent(server::assigned);
                         snapshot.set(seen(state, publisher));
                         site.consider(state.config(), new SiteClients(state).awaitsPrimary());
                         failures.isolate("the REST port", port::snapshotChanged);

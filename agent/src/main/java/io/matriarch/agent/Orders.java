@@ -59,6 +59,7 @@ final class Orders {
             case ToAgent.FindDrift(var question, var drops) ->
                 turn.act(new Action.FindDrift(channel, question, drops.orElse(List.of())));
             // The shell has handed it to the server, which converges after it has been reconfigured.
+            case ToAgent.StopConsumers _ -> {}
             case ToAgent.ChangeCatalog _ -> ServerTasks.requestReconfigure(turn);
             case ToAgent.Retire(var onlyIfIdle) -> {
                 var idle = turn.holding.handle().isEmpty() && turn.duty.isIdle();

@@ -13,6 +13,7 @@ import io.matriarch.cluster.internal.rollout.RolloutOperation;
 import io.matriarch.cluster.internal.rollout.RolloutProgress;
 import io.matriarch.cluster.internal.rotation.RotationProgress;
 import io.matriarch.cluster.internal.site.SiteProgress;
+import io.matriarch.cluster.internal.slot.ConsumerProgress;
 import io.matriarch.cluster.internal.upgrade.MajorUpgradeProgress;
 import io.matriarch.failover.Assessment;
 import io.matriarch.failover.FailoverDecision;
@@ -243,6 +244,7 @@ public final class ClusterReactions {
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
             events.addAll(CatalogProgress.events(state, seen, now));
+            events.addAll(ConsumerProgress.events(state, seen, now));
         }
         if (events.isEmpty() && !byAgent) {
             events.addAll(HostProgress.events(new DecisionContext(state, seen, now, ids)));

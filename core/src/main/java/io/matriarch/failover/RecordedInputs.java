@@ -137,6 +137,8 @@ public final class RecordedInputs {
                 inputs.givenUp(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 }

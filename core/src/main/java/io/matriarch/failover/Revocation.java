@@ -5,6 +5,7 @@ import io.matriarch.failover.LeaderCondition.Trouble;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.HostProbe;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Suspicion;
@@ -64,7 +65,7 @@ final class Revocation implements FailoverRule {
                             said(stopped).evidence())
                     : refuse(evidence);
         }
-        if (isRevocable()) {
+        if (isRevocable() && !mustKeepItsWal()) {
             return wasStoppedInVain() && successor.isRuledOut()
                     ? leadAgain("the previous failover attempt was aborted", evidence)
                     : revoke("PostgreSQL on the primary stopped", said(stopped).evidence());
@@ -91,7 +92,20 @@ final class Revocation implements FailoverRule {
         return state.suspicion().filter(Suspicion::restartOrdered).isPresent()
                 ? refuse(evidence)
                 : new Assessment.RestartLeader(
-                        "no reachable standby has all of its WAL: " + standbys.arithmetic(), evidence, List.of());
+                        "no reachable standby has all of its WAL: "
+                                + (mustKeepItsWal() ? PostgresReport.SUBSCRIPTIONS_AHEAD : standbys.arithmetic()),
+                        evidence,
+                        List.of());
+    }
+
+    /** A publisher does not send again what a subscription has confirmed. One restart in place is tried to keep that. */
+    private boolean mustKeepItsWal() {
+        return leader.epoch().equals(state.epoch())
+                && state.suspicion().filter(Suspicion::restartOrdered).isEmpty()
+                && seen.node(leader.instance())
+                        .postgres()
+                        .flatMap(PostgresReport::crashCause)
+                        .equals(Optional.of(PostgresReport.SUBSCRIPTIONS_AHEAD));
     }
 
     private Optional<InstanceId> complete(LeaderCondition.Stopped stopped) {

@@ -9,6 +9,7 @@ import io.matriarch.failover.Assessment;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.HostProbe;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -396,6 +397,34 @@ class RevocationTest {
                         Assessment.Refuse.class,
                         refused -> assertThat(refused.reason())
                                 .contains("the synchronous standby set is not available from etcd"));
+    }
+
+    @Test
+    void restartsAPrimaryWhoseSubscriptionsAreAheadOfTheStandbys() {
+        var scene = aQuorumCluster()
+                .postgresCrashes(1, "0/3000500")
+                .crashedBecause(1, PostgresReport.SUBSCRIPTIONS_AHEAD)
+                .after(Duration.ofMillis(10))
+                .cutOffStandbyAt(2, "0/3000100")
+                .cutOffStandbyAt(3, "0/3000100")
+                .react();
+
+        assertThat(scene.recorded())
+                .extracting(Object::getClass)
+                .containsExactly(LeaderSuspected.class, LeaderRestartOrdered.class);
+    }
+
+    @Test
+    void replacesSuchAPrimaryWhenAStandbyHasAllOfItsWal() {
+        var scene = aQuorumCluster()
+                .postgresCrashes(1, "0/3000500")
+                .crashedBecause(1, PostgresReport.SUBSCRIPTIONS_AHEAD)
+                .cutOffStandbyAt(2, "0/3000500")
+                .react();
+
+        assertThat(scene.recorded())
+                .extracting(Object::getClass)
+                .containsExactly(LeaderSuspected.class, RevocationStarted.class);
     }
 
     @Test

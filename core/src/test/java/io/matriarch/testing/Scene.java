@@ -44,6 +44,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.site.SiteReport;
@@ -865,6 +866,43 @@ public final class Scene {
             case Decision.Refused refused ->
                 throw new AssertionError(refused.refusal().sentence());
         }
+        return this;
+    }
+
+    /** Its last report again, with the cause of its crash. */
+    public Scene crashedBecause(int seq, String cause) {
+        return said(seq, lastReport(seq).postgres().crashedBecause(cause), Optional.empty(), Optional.empty());
+    }
+
+    /** Its last report again, with these conditions. */
+    public Scene withConditions(int seq, Condition... conditions) {
+        var last = lastReport(seq);
+        var report = new AgentReport(
+                ++sequence,
+                last.instance(),
+                last.accepted(),
+                last.postgres(),
+                last.heldEpoch(),
+                last.authority(),
+                last.activity(),
+                last.outcomes(),
+                last.obstacle(),
+                last.pledged(),
+                last.ailment(),
+                last.troubles(),
+                last.appeal(),
+                last.archive(),
+                last.probe(),
+                last.awaitsFirstWrite(),
+                last.newerConfiguration(),
+                last.storage(),
+                last.site(),
+                last.clients(),
+                last.onlyMember(),
+                Optional.of(List.of(conditions)),
+                last.lagging());
+        reports.put(instance(seq), report);
+        seen = seen.with(instance(seq), node -> node.reported(report, now));
         return this;
     }
 }

@@ -9,6 +9,7 @@ import io.matriarch.cluster.internal.common.Relays;
 import io.matriarch.cluster.internal.drain.DrainRelay;
 import io.matriarch.cluster.internal.job.JobRelay;
 import io.matriarch.cluster.internal.journal.JournalGap;
+import io.matriarch.cluster.internal.slot.ConsumerProgress;
 import io.matriarch.cluster.internal.upgrade.UpgradeRelay;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
@@ -117,6 +118,8 @@ final class Crew {
         upgrades.direct(state, now);
         jobs.direct(state, seen, now);
         catalog.direct(state, seen, now);
+        ConsumerProgress.message(state, seen)
+                .ifPresent(message -> send(state.leader().orElseThrow().instance(), message));
         Appeals.messages(state, seen).forEach(this::relay);
     }
 

@@ -43,6 +43,17 @@ public final class RiskAssessment {
     /** Standbys that keep up differ by the commits that are on their way, so any of them may be ahead at the failure. */
     private static final long IN_TRANSIT_BYTES = 64 << 10;
 
+    /** The conditions that are findings under their own code. */
+    private static final List<Condition.Code> OWN_FINDINGS = List.of(
+            Condition.Code.SLOT_LOST,
+            Condition.Code.SLOT_NEARLY_LOST,
+            Condition.Code.SLOT_RETAINS_WAL,
+            Condition.Code.SLOT_HOLDS_VACUUM,
+            Condition.Code.CONSUMER_AHEAD,
+            Condition.Code.CONSUMER_STOPPED,
+            Condition.Code.CONSUMER_UNVERIFIED,
+            Condition.Code.SUBSCRIPTION_BEHIND);
+
     private final ClusterView view;
     private final ClusterState state;
     private final LiveInputs live;
@@ -138,7 +149,9 @@ public final class RiskAssessment {
         for (var id : state.instances().keySet()) {
             live.conditionsOf(id).stream()
                     .filter(one -> one.isFault() && !one.is(Condition.Code.ACCESS_RULE_BYPASSED))
-                    .forEach(one -> findings.add(Risk.Finding.warning("condition", id + ": " + one.message())));
+                    .forEach(one -> findings.add(Risk.Finding.warning(
+                            OWN_FINDINGS.stream().anyMatch(one::is) ? one.code() : "condition",
+                            id + ": " + one.message())));
         }
         var roles = AccessNotices.bypassing(state, AccessNotices.reported(live));
         if (!roles.isEmpty()) {

@@ -48,7 +48,7 @@ final class CatalogSentences {
     }
 
     static String of(CatalogRepaired e) {
-        return "%s repaired what Matriarch's own roles need: %s"
+        return "%s restored what Matriarch relies on in the catalog: %s"
                 .formatted(e.instance(), String.join("; ", e.repair().statements()));
     }
 

@@ -21,6 +21,8 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.ConsumerStopped;
+import io.matriarch.protocol.event.ConsumerUnverified;
 import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.EtcdMoveAdvanced;
 import io.matriarch.protocol.event.EtcdMoveEnded;
@@ -166,6 +168,8 @@ public final class EventSentences {
                         : "the operation is aborted if a transaction outlasts the drain";
             case EtcdMoveEnded e -> e.summary();
             case CatalogRepaired e -> CatalogSentences.of(e);
+            case ConsumerStopped e -> e.finding().ahead();
+            case ConsumerUnverified e -> e.finding().unverified();
             case ArchiveGapFound e -> e.gap().sentence();
             case InstanceHealthChanged e ->
                 e.ailment()
@@ -315,6 +319,7 @@ public final class EventSentences {
                     ArchiveGapFound _ -> List.of();
             case EtcdMoveAdvanced _, EtcdMoveEnded _, TerminationDecided _, ClockCorrected _ -> List.of();
             case CatalogChangeOrdered _, CatalogChangeAbandoned _, CatalogRepaired _ -> List.of();
+            case ConsumerStopped _, ConsumerUnverified _ -> List.of();
             case CatalogChanged e -> CatalogSentences.details(e);
             case BranchOpened e -> IntegritySentences.details(e.result());
             case JobEnded e -> IntegritySentences.details(e.result());

@@ -52,6 +52,8 @@ while [ "$looks" -lt 2 ]; do
         echo "processes are left: $(echo "$left" | sort -u | tr '\n' ' ')" >&2
         exit 1
     fi
+    # All stop first, because the postmaster's death ends every wait for standbys.
+    for pid in $left; do kill -STOP "$pid" 2>/dev/null; done
     for pid in $left; do kill -KILL "$pid" 2>/dev/null; done
     sleep 0.02
 done

@@ -335,7 +335,8 @@ leave_alone() { # [async]
         replace_file "$start_conf" 644 <"$adopted/original/start.conf" || exit 1
     fi
     if grep -qs '^matriarch\.parameters = ' "$data/postgresql.conf"; then
-        sed -i -e '/^restart_after_crash = /d' -e '/ # while a disk fills$/d' -e '/^matriarch\.given_up = /d' -e "/given-up\.conf'\$/d" \
+        sed -i -e '/^restart_after_crash = /d' -e '/ # while a disk fills$/d' -e '/ # consumers wait for these$/d' \
+            -e '/^matriarch\.given_up = /d' -e "/given-up\.conf'\$/d" \
             -e '/^synchronous_standby_names = .*"nobody"/d' "$data/postgresql.conf" || exit 1
         [ "${1:-}" != async ] || sed -i '/^synchronous_standby_names = /d' "$data/postgresql.conf" || exit 1
         find_server

@@ -124,6 +124,19 @@ final class StatesReferenceTest {
             case REST_PORT -> "The agent cannot listen on its REST port.";
             case MONITORING -> "Logs are not shipped, or PgBouncer's metrics are not served.";
             case INTERNAL_ERROR -> "A part of the agent has thrown an exception. Its log has the details.";
+            case SLOT_LOST ->
+                "PostgreSQL has invalidated a user's [replication slot](services.md#what-a-slot-does-to-the-server).";
+            case SLOT_NEARLY_LOST -> "A slot has used three quarters of a limit at which it is invalidated.";
+            case SLOT_RETAINS_WAL -> "A slot retains more than 2 GiB of WAL.";
+            case SLOT_HOLDS_VACUUM -> "A slot keeps VACUUM from removing old rows.";
+            case CONSUMER_AHEAD ->
+                "A slot's consumer is [ahead](services.md#a-consumer-that-is-ahead): on this `timeline` it has `requested` a position beyond the `switch_point`. Its sessions are ended.";
+            case CONSUMER_STOPPED -> "The same, after its slot was dropped.";
+            case CONSUMER_UNVERIFIED ->
+                "A consumer may be ahead. The values are the same, and `requested` may be missing.";
+            case CONSUMER_NOT_HELD -> "The agent cannot make a consumer wait for the standbys.";
+            case SUBSCRIPTION_BEHIND ->
+                "A [synchronous subscription](services.md#subscriptions) does not keep up with its publisher.";
             case ADVICE -> "A remark that `apply` shows. It is no fault.";
             case OTHER -> "A message from an agent of an older release. It has no values.";
         };

@@ -16,6 +16,7 @@ import io.matriarch.protocol.spec.NamedSetting;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -205,7 +206,7 @@ final class ChangedDefaultsTest {
     void theFormerValuesKeepAClusterAsItIsAndEndTheWait() {
         var text = text(
                 "pg_rpo: 1048576, pg_disk_full_read_only: false, pgbouncer_limit_pools: false, pg_replica_max_lag: off,"
-                        + " pgbouncer_poolmode: transaction, haproxy_follow_rules: false",
+                        + " pgbouncer_poolmode: transaction, haproxy_follow_rules: false, pg_consumers_wait: false",
                 REPLICA);
 
         assertThat(plan(ofAnEarlierRelease(text("", REPLICA)), text))
@@ -235,24 +236,36 @@ final class ChangedDefaultsTest {
     void aDefaultThatWouldShutOutConnectedClientsHasToBeDeclared() {
         var before = ofAnEarlierRelease(text("", REPLICA));
 
-        assertThat(refusals(before, "", new ConnectedClients(true, 400, List.of())))
-                .isEmpty();
-        assertThat(refusals(before, "", new ConnectedClients(true, 401, List.of())))
+        assertThat(refusals(before, "", clients(true, 400, List.of()))).isEmpty();
+        assertThat(refusals(before, "", clients(true, 401, List.of())))
                 .contains("only 400 of the 401 clients", "declare pgbouncer_poolmode");
-        assertThat(refusals(
-                        before,
-                        "pg_databases: [ { name: a, pool_connlimit: 9 } ]",
-                        new ConnectedClients(true, 10, List.of())))
+        assertThat(refusals(before, "pg_databases: [ { name: a, pool_connlimit: 9 } ]", clients(true, 10, List.of())))
                 .contains("only 9 of the 10 clients");
-        assertThat(refusals(before, "", new ConnectedClients(true, 0, List.of("198.51.100.7"))))
+        assertThat(refusals(before, "", clients(true, 0, List.of("198.51.100.7"))))
                 .contains("198.51.100.7", "declare haproxy_follow_rules");
-        assertThat(refusals(before, "", new ConnectedClients(false, 0, List.of())))
-                .contains("has not counted");
+        assertThat(refusals(before, "", clients(false, 0, List.of()))).contains("has not counted");
         assertThat(refusals(
                         before,
                         "pgbouncer_poolmode: transaction, haproxy_follow_rules: true",
-                        new ConnectedClients(false, 999, List.of("198.51.100.7"))))
+                        clients(false, 999, List.of("198.51.100.7"))))
                 .isEmpty();
+    }
+
+    @Test
+    void aDefaultThatWouldSlowASubscriptionHasToBeDeclared() {
+        var before = ofAnEarlierRelease(text("", REPLICA));
+        var subscribed = new ConnectedClients(true, 0, List.of(), Optional.of(List.of("subscription feed")));
+
+        assertThat(refusals(before, "", subscribed)).contains("subscription feed", "declare pg_subscription_sync");
+        assertThat(refusals(before, "", new ConnectedClients(true, 0, List.of(), Optional.empty())))
+                .contains("has not listed them");
+        for (var declared : List.of("pg_subscription_sync: true", "pg_subscription_sync: false", "pg_rpo: 1048576")) {
+            assertThat(refusals(before, declared, subscribed)).isEmpty();
+        }
+    }
+
+    private static ConnectedClients clients(boolean isKnown, int most, List<String> outsiders) {
+        return new ConnectedClients(isKnown, most, outsiders, Optional.of(List.of()));
     }
 
     private static String refusals(ClusterState state, String variables, ConnectedClients clients) {
@@ -267,8 +280,8 @@ final class ChangedDefaultsTest {
         assertThat(durability(adopted.settings())).isEqualTo(ASYNC);
         assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(adopted)))
                 .as(
-                        "all but pgbouncer_queue_sessions and the four of backups, which have no effect without session pools and a repository")
-                .hasSize(ChangedDefaults.ALL.size() - 5);
+                        "all but pgbouncer_queue_sessions, pg_subscription_sync and the four of backups, which have no effect without session pools, quorum mode and a repository")
+                .hasSize(ChangedDefaults.ALL.size() - 6);
         assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(adopted(text("pg_rpo: 1MB", REPLICA)))))
                 .noneMatch(sentence -> sentence.contains("pg_rpo"));
     }

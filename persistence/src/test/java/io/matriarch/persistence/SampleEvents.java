@@ -24,6 +24,8 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.ConsumerStopped;
+import io.matriarch.protocol.event.ConsumerUnverified;
 import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.EtcdMoveAdvanced;
 import io.matriarch.protocol.event.EtcdMoveEnded;
@@ -122,6 +124,7 @@ import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.internal.site.SiteToken;
+import io.matriarch.protocol.internal.slot.ConsumerFinding;
 import io.matriarch.protocol.spec.AccessRule;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -391,6 +394,15 @@ public final class SampleEvents {
                 new TerminationDecided(
                         operation(41), true, List.of("pid 4711 (psql, 10.0.0.7, since 12:00:01 UTC)"), at(31)),
                 new EtcdMoveEnded(operation(40), false, "the move was cancelled", at(31)),
+                new ConsumerStopped(
+                        ONE,
+                        new ConsumerFinding(
+                                "feed", new Timeline(2), Lsn.parse("0/3000060"), Optional.of(Lsn.parse("0/3041000"))),
+                        at(31)),
+                new ConsumerUnverified(
+                        ONE,
+                        new ConsumerFinding("audit", new Timeline(2), Lsn.parse("0/3000060"), Optional.empty()),
+                        at(31)),
                 new CatalogRepaired(
                         ONE, new CatalogReport.Repair(at(30), List.of("ALTER ROLE postgres LOGIN")), at(31)),
                 new SystemRestored(operation(32), ONE, new SystemIdentifier("7268616322854375441"), 14, at(31)),

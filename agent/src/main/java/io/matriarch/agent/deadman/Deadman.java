@@ -275,7 +275,8 @@ final class Deadman {
         var begun = ticker.nanos();
         while (!left.isEmpty() && rests == rested) {
             var since = ticker.nanos() - begun;
-            left.forEach(stat -> ProcessHandle.of(stat.pid()).ifPresent(ProcessHandle::destroyForcibly));
+            // The postmaster last, because its death ends every wait for standbys.
+            left.reversed().forEach(stat -> ProcessHandle.of(stat.pid()).ifPresent(ProcessHandle::destroyForcibly));
             nap((since < KILL_PATIENCE.toNanos() ? BETWEEN_KILLS : BETWEEN_LOOKS).toNanos());
             left = left();
         }

@@ -7,6 +7,7 @@ import io.matriarch.agent.postgres.internal.catalog.CatalogWork;
 import io.matriarch.agent.postgres.internal.catalog.Convergence;
 import io.matriarch.agent.postgres.internal.catalog.Drift;
 import io.matriarch.agent.postgres.internal.catalog.DriftWatch;
+import io.matriarch.agent.postgres.internal.catalog.SubscriptionGuard;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ScramVerifier;
@@ -38,6 +39,7 @@ final class Declarations {
     private final CatalogWork catalog;
     private final DriftWatch differences;
     private final CatalogGuard guard;
+    private final SubscriptionGuard subscriptions;
     private volatile @Nullable ContentsReport contents;
 
     Declarations(ManagedServer server, ExtensionSupply extensions, InstantSource clock) {
@@ -47,6 +49,11 @@ final class Declarations {
         differences = new DriftWatch(server.working, server::insideOf, server.waiting.ticker());
         guard = new CatalogGuard(
                 server.home, server.working, server.commands, server.files, server.waiting.ticker(), catalog);
+        subscriptions = new SubscriptionGuard(server.home, server.working, server.waiting.ticker(), catalog);
+    }
+
+    SubscriptionGuard subscriptions() {
+        return subscriptions;
     }
 
     CatalogWork catalog() {
@@ -84,7 +91,8 @@ final class Declarations {
         }
         var current = server.settings;
         var isPrimary = !server.installation.isStandby();
-        var problems = guard.check(current, isPrimary, !server.handsOff);
+        var problems = new ArrayList<>(guard.check(current, isPrimary, !server.handsOff));
+        problems.addAll(subscriptions.check(current, isPrimary, !server.handsOff));
         if (isPrimary && guard.isResumed(current)) {
             differences.check(current);
         }

@@ -19,11 +19,13 @@ import io.matriarch.agent.postgres.internal.server.ServerProcesses;
 import io.matriarch.agent.postgres.internal.server.Shutdown;
 import io.matriarch.agent.postgres.internal.server.Signal;
 import io.matriarch.agent.postgres.internal.server.Sql;
+import io.matriarch.agent.postgres.internal.slot.SlotWatch;
 import io.matriarch.agent.postgres.internal.upgrade.LocalUpgrade;
 import io.matriarch.agent.postgres.internal.upgrade.UpgradeDirectories;
 import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
 import io.matriarch.agent.postgres.internal.wal.OwnWal;
 import io.matriarch.agent.postgres.internal.wal.WalMark;
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
@@ -35,6 +37,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -71,6 +74,7 @@ public final class LocalPostgres implements PostgresServer {
     private final Rejoining rejoining;
     private final Canaries canaries;
     private final UserSlots slots;
+    private final SlotWatch slotWatch;
     private final DiskGuard disks;
     private final LocalUpgrade upgrade;
     private final WalStorage storage;
@@ -107,6 +111,7 @@ public final class LocalPostgres implements PostgresServer {
         var inspection = server.inspection;
         var pending = new PendingParameters();
         slots = new UserSlots(home, files, installation, ticker);
+        slotWatch = new SlotWatch(home, files, new WatchedServer(server, slots), server.newConnection(), ticker);
         wal = new OwnWal(
                 home.data(), new WalMark(home.directory().resolve("wal-position")), inspection, postmaster, waiting);
         histories = new HistoryFiles(home.data(), files);
@@ -167,6 +172,22 @@ public final class LocalPostgres implements PostgresServer {
     /** From now on repairs what Matriarch relies on, and reports by subject what it cannot repair. */
     public void watchDependencies(BiConsumer<String, Optional<String>> report) {
         watch.start(report);
+    }
+
+    /** From now on looks after slots, their consumers and subscriptions, and reports each condition under a name of its own. */
+    public void watchReplication(BiConsumer<String, Optional<Condition>> report) {
+        declarations.subscriptions().reportTo(report);
+        slotWatch.start(report);
+    }
+
+    @Override
+    public void assigned(Assignment assignment) {
+        slotWatch.assigned(assignment);
+    }
+
+    @Override
+    public void order(ToAgent.StopConsumers order) {
+        slotWatch.permit(order);
     }
 
     public LogCollector logCollector() {
@@ -258,6 +279,7 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome startPrimary() {
+        slotWatch.beforePromotion();
         return start.as(installation.isStandby() ? new StartAs.PromotedAtStart() : new StartAs.Primary());
     }
 
@@ -319,6 +341,7 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public Outcome promote(Duration patience) {
         declarations.beforePromotion();
+        slotWatch.beforePromotion();
         return new Promoting(
                         home.data(), server.files, installation, postmaster, server.processes, server.working, waiting)
                 .within(patience);
@@ -417,7 +440,9 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public PostgresReport observe(Duration patience) {
-        return observer.observe(patience);
+        var report = observer.observe(patience);
+        slotWatch.saw(observer.slotNames());
+        return report;
     }
 
     @Override
@@ -527,6 +552,7 @@ public final class LocalPostgres implements PostgresServer {
         observer.close();
         canaries.close();
         slots.close();
+        slotWatch.close();
         disks.close();
     }
 }

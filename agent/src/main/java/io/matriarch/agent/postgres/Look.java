@@ -98,7 +98,8 @@ final class Look {
                     WHERE NOT temporary AND wal_status IS DISTINCT FROM 'lost') AS slots,
                    (SELECT string_agg(n, ', ')
                     FROM unnest(string_to_array(translate(lower(current_setting('synchronized_standby_slots', true)), ' "', ''), ',')) n
-                    WHERE NOT r.standby AND n NOT IN (SELECT slot_name FROM pg_get_replication_slots() WHERE active)) AS awaited,
+                    WHERE NOT r.standby AND n NOT IN (SELECT slot_name FROM pg_get_replication_slots() WHERE active)
+                      AND EXISTS (SELECT FROM pg_get_replication_slots() s WHERE (to_jsonb(s) ->> 'failover')::bool)) AS awaited,
                    $TLS AS tls,
                    pg_conf_load_time()::text AS loaded_at
             FROM (SELECT pg_is_in_recovery() AS standby, pg_last_wal_replay_lsn() AS replayed) r

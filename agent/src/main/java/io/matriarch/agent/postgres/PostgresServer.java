@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
@@ -176,6 +177,12 @@ public interface PostgresServer extends AutoCloseable {
 
     /** Gives a primary the order that its next {@link #converge} carries out. Does not block. */
     default void order(ToAgent.ChangeCatalog order) {}
+
+    /** The slots of these consumers may be dropped. Returns at once. */
+    default void order(ToAgent.StopConsumers order) {}
+
+    /** The agent's present assignment. Returns at once. */
+    default void assigned(Assignment assignment) {}
 
     /** The oldest transactions of clients at the last observation, for people. */
     default List<String> longTransactions() {

@@ -38,6 +38,7 @@ final class ServerObserver implements AutoCloseable {
     private final Sql observing;
     private final InstalledVersion installed;
     private final Look look;
+    private volatile List<String> slotNames = List.of();
     private volatile boolean answered;
     private volatile boolean endedOnPurpose;
     private volatile boolean endedEarlyBefore;
@@ -106,6 +107,7 @@ final class ServerObserver implements AutoCloseable {
         var answer = observing.ask(patience, look::at);
         if (answer instanceof Sql.Answer.Value<PostgresReport>(var said)) {
             answered = true;
+            slotNames = said.userSlots().ready();
             try {
                 return completed(said, patience);
             } catch (RuntimeException bug) {
@@ -223,7 +225,16 @@ final class ServerObserver implements AutoCloseable {
     }
 
     Optional<String> exitCause() {
-        return endedOnPurpose ? Optional.empty() : log.killedProcess();
+        return endedOnPurpose
+                ? Optional.empty()
+                : log.killedProcess()
+                        .or(() -> Optional.of(PostgresReport.SUBSCRIPTIONS_AHEAD)
+                                .filter(_ -> declarations.subscriptions().areSynchronous()));
+    }
+
+    /** Of all slots that are not lost, at the last answer. */
+    List<String> slotNames() {
+        return slotNames;
     }
 
     List<String> longTransactions() {

@@ -88,6 +88,10 @@ final class UserSlots implements AutoCloseable {
                 .orElse(report);
     }
 
+    boolean isCopy(String slot) {
+        return ledger.contains(slot);
+    }
+
     private synchronized SlotReport slots(PostgresReport report, ServerSettings settings, boolean acts) {
         var warnings = report.userSlots().warnings();
         if (!settings.cluster().value(NamedSetting.SLOT_SYNC).orElseThrow()

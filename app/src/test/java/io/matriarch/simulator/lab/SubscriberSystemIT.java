@@ -25,28 +25,65 @@ final class SubscriberSystemIT {
     }
 
     @Test
-    void losesNoRowInTenFailoversAfterTheStatementThatRiskGives() throws InterruptedException {
+    void losesNoRowInTenFailoversByDefault() throws InterruptedException {
+        build("");
+        lab.await("the event", () -> site.run("events", site.name()).contains("ALTER SUBSCRIPTION \"Order feed\""));
+        lab.await("a forecast without loss", () -> risk().contains("Data loss  none"));
+
+        for (var round = 1; round <= 10; round++) {
+            assertThat(rowsLost(this::loseHost)).as("in failover %d", round).isZero();
+        }
+        assertThat(rowsLost(this::killPostmaster))
+                .as("after a kill of the postmaster")
+                .isZero();
+        assertThat(site.run("events", site.name())).contains("may have confirmed rows that no standby has");
+    }
+
+    @Test
+    void namesTheRiskWhereThatIsTurnedOff() throws InterruptedException {
+        build("pg_subscription_sync: false,");
+
+        lab.await("the finding", () -> risk().contains("asynchronous-commit"));
+        assertThat(risk()).contains("no upper bound", "ALTER SUBSCRIPTION \"Order feed\"");
+        assertThat(rowsLost(this::loseHost)).isEqualTo(BATCH);
+    }
+
+    @Test
+    void warnsOfASubscriptionThatFallsBehind() throws InterruptedException {
+        build("");
+        lab.await("the event", () -> site.run("events", site.name()).contains("ALTER SUBSCRIPTION"));
+
+        site.sql(PUBLISHER, "alter system set synchronous_commit = off");
+        site.sql(PUBLISHER, "select pg_reload_conf()");
+        site.sql(
+                PUBLISHER,
+                "do 'begin for i in 1..400000 loop insert into orders default values; commit; end loop; end'");
+
+        lab.await("the finding", () -> risk().contains("subscription-behind"));
+    }
+
+    private void build(String variables) throws InterruptedException {
         lab.build("", site.hosts());
         site.apply(site.group(
                 "",
                 "pg_role: replica",
-                "pg_rpo: 0, pgbackrest_enabled: false, pg_parameters: { shared_buffers: 32MB }"));
+                variables + " pgbackrest_enabled: false, pg_parameters: { shared_buffers: 32MB }"));
         subscribe();
-        lab.await("the finding", () -> risk().contains("asynchronous-commit"));
-        var warning = risk();
-        assertThat(warning).contains("no upper bound");
-        assertThat(rowsLostInAFailover()).as("with PostgreSQL's default").isEqualTo(BATCH);
+    }
 
-        var remedy = warning.substring(warning.indexOf("ALTER SUBSCRIPTION"))
-                .lines()
-                .findFirst()
-                .orElseThrow();
-        assertThat(site.sql(remedy)).isEmpty();
-        lab.await("a forecast without loss", () -> risk().contains("Data loss  none"));
+    private interface Failure {
+        void of(int primary) throws InterruptedException;
+    }
 
-        for (var round = 1; round <= 10; round++) {
-            assertThat(rowsLostInAFailover()).as("in failover %d", round).isZero();
-        }
+    private void loseHost(int primary) throws InterruptedException {
+        lab.crash(primary);
+        lab.await("the promotion", () -> !site.primaries().isEmpty());
+        lab.boot(primary);
+    }
+
+    private void killPostmaster(int primary) throws InterruptedException {
+        lab.shell(primary, "kill -KILL $(head -1 %s/data/postmaster.pid)".formatted(site.home(primary)));
+        lab.await("a primary", () -> !site.primaries().isEmpty());
     }
 
     private String risk() {
@@ -71,8 +108,8 @@ final class SubscriberSystemIT {
                 .contains("created replication slot");
     }
 
-    /** The primary's host is lost with a batch that it has applied, and that no standby has. */
-    private int rowsLostInAFailover() throws InterruptedException {
+    /** The primary fails with a batch that it has applied, and that no standby has. */
+    private int rowsLost(Failure failure) throws InterruptedException {
         site.awaitStandbys();
         int old = site.primaries().getFirst();
         lab.await(
@@ -91,9 +128,7 @@ final class SubscriberSystemIT {
                         || holds(
                                 old,
                                 "wait_event = 'SyncRep' from pg_stat_activity join pg_stat_subscription using (pid)"));
-        lab.crash(old);
-        lab.await("the promotion", () -> !site.primaries().isEmpty());
-        lab.boot(old);
+        failure.of(old);
 
         return missingRows() - before;
     }

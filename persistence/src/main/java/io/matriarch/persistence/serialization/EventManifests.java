@@ -21,6 +21,8 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.ConsumerStopped;
+import io.matriarch.protocol.event.ConsumerUnverified;
 import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.EtcdMoveAdvanced;
 import io.matriarch.protocol.event.EtcdMoveEnded;
@@ -128,6 +130,8 @@ public final class EventManifests {
         name(CatalogChanged.class, "catalog-changed", 1);
         name(CatalogChangeAbandoned.class, "catalog-change-abandoned", 1);
         name(CatalogRepaired.class, "catalog-repaired", 1);
+        name(ConsumerStopped.class, "consumer-stopped", 1);
+        name(ConsumerUnverified.class, "consumer-unverified", 1);
         name(EtcdMoveAdvanced.class, "etcd-move-advanced", 1);
         name(EtcdMoveEnded.class, "etcd-move-ended", 1);
         name(ClockCorrected.class, "clock-corrected", 1);

@@ -39,6 +39,9 @@ public record PostgresReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Replay> replay,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuarantinedWal> quarantined) {
 
+    /** The {@link #crashCause} where the postmaster may have been killed. An apply worker then stops waiting for standbys, and goes on. */
+    public static final String SUBSCRIPTIONS_AHEAD = "its subscriptions may have confirmed rows that no standby has";
+
     private static final String CRASHED_BECAUSE = "PostgreSQL exited unexpectedly; ";
 
     public PostgresReport {

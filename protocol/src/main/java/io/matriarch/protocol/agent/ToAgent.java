@@ -13,6 +13,7 @@ import io.matriarch.protocol.internal.drain.DrainOrder;
 import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.internal.report.ReportDeltas;
+import io.matriarch.protocol.internal.slot.ConsumerFinding;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
@@ -35,6 +36,7 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = ToAgent.Upgrade.class, name = "upgrade"),
     @JsonSubTypes.Type(value = ToAgent.FindDrift.class, name = "find-drift"),
     @JsonSubTypes.Type(value = ToAgent.ChangeCatalog.class, name = "change-catalog"),
+    @JsonSubTypes.Type(value = ToAgent.StopConsumers.class, name = "stop-consumers"),
     @JsonSubTypes.Type(value = ToAgent.ReadCatalog.class, name = "read-catalog"),
     @JsonSubTypes.Type(value = ToAgent.Reconnect.class, name = "reconnect"),
     @JsonSubTypes.Type(value = ToAgent.Drain.class, name = "drain"),
@@ -142,6 +144,14 @@ public sealed interface ToAgent {
      * @param declared the {@link ClusterSettings#contentsMark} of the settings that it is for
      */
     record ChangeCatalog(CatalogOrder order, String declared) implements ToAgent {}
+
+    /** The journal has these findings of the agent, so it may drop their slots. Sent only to an agent that reports them. */
+    record StopConsumers(List<ConsumerFinding> findings) implements ToAgent {
+
+        public StopConsumers {
+            findings = List.copyOf(findings);
+        }
+    }
 
     /**
      * Read the backup repositories; answered by {@link FromAgent.CatalogRead}.

@@ -16,6 +16,7 @@ import io.matriarch.protocol.internal.drain.Termination;
 import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.site.SiteSwitch;
+import io.matriarch.protocol.internal.slot.ConsumerFinding;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Schedule;
@@ -57,6 +58,8 @@ import java.util.stream.Stream;
  * @param catalog the open generation of its roles and databases
  * @param etcdMove the move to another etcd that is in progress
  * @param terminations which operations may end transactions, and which may not
+ * @param consumers those that were found to be ahead, or perhaps ahead, on the last timeline that had any
+ * @param incarnations for each name that was ever removed, the incarnation of its present or next member; any other has 0
  */
 public record ClusterState(
         ClusterName name,
@@ -87,7 +90,9 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<GivenUp> givenUp,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogState> catalog,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<EtcdMove> etcdMove,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Termination>> terminations) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Termination>> terminations,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ConsumerFinding>> consumers,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<InstanceId, Long>> incarnations) {
 
     /** One whose decisions have given up no WAL, and that has no generation of the catalog. */
     public ClusterState(
@@ -142,6 +147,8 @@ public record ClusterState(
                 handover,
                 majorUpgrade,
                 siteSwitch,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

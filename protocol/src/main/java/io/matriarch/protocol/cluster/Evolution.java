@@ -19,6 +19,8 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.ConsumerStopped;
+import io.matriarch.protocol.event.ConsumerUnverified;
 import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.EtcdMoveAdvanced;
 import io.matriarch.protocol.event.EtcdMoveEnded;
@@ -155,6 +157,8 @@ final class Evolution {
                 state.but().catalog(catalog -> catalog.after(e)).build();
             case CatalogRepaired e ->
                 state.but().catalog(catalog -> catalog.after(e)).build();
+            case ConsumerStopped e -> state.but().consumer(e.finding()).build();
+            case ConsumerUnverified e -> state.but().consumer(e.finding()).build();
             case CatalogChangeAbandoned _ ->
                 state.but().catalog(CatalogState::closed).build();
             case InstanceRebuildRefused e ->

@@ -11,6 +11,7 @@ import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.drain.Termination;
 import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.internal.site.SiteSwitch;
+import io.matriarch.protocol.internal.slot.ConsumerFinding;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Schedule;
 import io.matriarch.protocol.spec.UpstreamSpec;
@@ -18,8 +19,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The next state, part by part; lives only while one event is applied. */
 final class StateBuilder {
@@ -46,6 +49,8 @@ final class StateBuilder {
     private Optional<EtcdMove> etcdMove;
     private Optional<List<Termination>> terminations;
     private Optional<CatalogState> catalog;
+    private Optional<List<ConsumerFinding>> consumers;
+    private Optional<SortedMap<InstanceId, Long>> incarnations;
     private Optional<UpstreamSpec> upstream;
     private Optional<Timeline> spentTimeline;
     private Optional<Adoption> adoption;
@@ -77,6 +82,8 @@ final class StateBuilder {
         etcdMove = from.etcdMove();
         terminations = from.terminations();
         catalog = from.catalog();
+        consumers = from.consumers();
+        incarnations = from.incarnations();
         upstream = from.upstream();
         spentTimeline = from.spentTimeline();
         adoption = from.adoption();
@@ -88,6 +95,15 @@ final class StateBuilder {
 
     StateBuilder givenUp(Optional<GivenUp> next) {
         givenUp = next;
+        return this;
+    }
+
+    /** The finding takes the place of those of the same slot or of another timeline. */
+    StateBuilder consumer(ConsumerFinding finding) {
+        var others = consumers.orElse(List.of()).stream()
+                .filter(old ->
+                        old.timeline().equals(finding.timeline()) && !old.slot().equals(finding.slot()));
+        consumers = Optional.of(Stream.concat(others, Stream.of(finding)).toList());
         return this;
     }
 
@@ -334,6 +350,8 @@ final class StateBuilder {
                 givenUp,
                 catalog,
                 etcdMove,
-                terminations);
+                terminations,
+                consumers,
+                incarnations);
     }
 }

@@ -38,6 +38,8 @@ public sealed interface ClusterEvent
                 TerminationDecided,
                 ClockCorrected,
                 CatalogRepaired,
+                ConsumerStopped,
+                ConsumerUnverified,
                 LeaderSuspected,
                 LeaderRecovered,
                 LeaderRestartOrdered,

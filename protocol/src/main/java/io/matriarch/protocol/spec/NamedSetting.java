@@ -61,6 +61,18 @@ public record NamedSetting<T>(
             "Whether standbys keep copies of users' replication slots, and a switchover waits for them.",
             "true or false",
             NamedSetting::flag);
+    public static final NamedSetting<Boolean> CONSUMERS_WAIT = declare(
+            "pg_consumers_wait",
+            "",
+            "From PostgreSQL 17 on, whether the consumers of logical slots get a change only once the standbys have it; by default they do.",
+            "true or false",
+            NamedSetting::flag);
+    public static final NamedSetting<Boolean> SUBSCRIPTION_SYNC = declare(
+            "pg_subscription_sync",
+            "",
+            "In quorum mode, whether subscriptions get `synchronous_commit = on`, so that a failover loses none of their rows; by default they do.",
+            "true or false",
+            NamedSetting::flag);
     public static final NamedSetting<Duration> FAILOVER_DELAY = declare(
             "pg_failover_delay",
             "0",

@@ -25,6 +25,7 @@ import io.matriarch.protocol.internal.drain.DrainOrder;
 import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.internal.slot.ConsumerFinding;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
@@ -83,6 +84,8 @@ class AgentMessagesTest {
                         new ToAgent.Upgrade(new UpgradeMessage.Fetch(OPERATION, FIRST, 7)),
                         new ToAgent.FindDrift(7),
                         new ToAgent.Reconnect(7),
+                        new ToAgent.StopConsumers(List.of(
+                                new ConsumerFinding("feed", new Timeline(2), new Lsn(64), Optional.of(new Lsn(640))))),
                         new ToAgent.ChangeCatalog(
                                 CatalogOrder.opened(
                                         Instant.EPOCH,

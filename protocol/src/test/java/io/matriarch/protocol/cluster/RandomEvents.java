@@ -19,6 +19,8 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.ConsumerStopped;
+import io.matriarch.protocol.event.ConsumerUnverified;
 import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.EtcdMoveAdvanced;
 import io.matriarch.protocol.event.EtcdMoveEnded;
@@ -108,6 +110,7 @@ import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.internal.site.SiteSwitch;
+import io.matriarch.protocol.internal.slot.ConsumerFinding;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -417,6 +420,14 @@ final class RandomEvents {
                         d.at());
             case 77 -> new ClockCorrected(Duration.ofHours(-1), Optional.empty(), d.at());
             case 76 -> new TerminationDecided(d.operationId(), false, List.of(), d.at());
+            case 80 ->
+                new ConsumerStopped(
+                        d.id(),
+                        new ConsumerFinding("feed", new Timeline(2), new Lsn(64), Optional.of(new Lsn(640))),
+                        d.at());
+            case 81 ->
+                new ConsumerUnverified(
+                        d.id(), new ConsumerFinding("audit", new Timeline(2), new Lsn(64), Optional.empty()), d.at());
             case 75 -> new EtcdMoveEnded(d.operationId(), true, "moved", d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };

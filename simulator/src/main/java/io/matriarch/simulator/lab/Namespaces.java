@@ -1,5 +1,6 @@
 package io.matriarch.simulator.lab;
 
+import io.matriarch.agent.postgres.internal.server.Signal;
 import io.matriarch.installation.InstallationFailure;
 import io.matriarch.installation.Programs;
 import java.io.IOException;
@@ -115,6 +116,8 @@ final class Namespaces implements AutoCloseable {
             if (all.isEmpty()) {
                 return;
             }
+            // As at a loss of power, no process reacts to the end of another.
+            all.forEach(Signal.STOP::send);
             all.forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
         }
     }

@@ -71,7 +71,7 @@ final class StandInAgent {
                 reported = null;
                 poll();
             }
-            case ToAgent.ReadCatalog _, ToAgent.Reconnect _, ToAgent.Jobs _ -> {}
+            case ToAgent.ReadCatalog _, ToAgent.Reconnect _, ToAgent.Jobs _, ToAgent.StopConsumers _ -> {}
             case ToAgent.Drain _ -> {}
             case ToAgent.ChangeCatalog(var order, var _) -> {
                 server.carryOut(order);

@@ -149,6 +149,7 @@ final class Phrases {
                     ToAgent.Upgrade _,
                     ToAgent.FindDrift _,
                     ToAgent.ChangeCatalog _,
+                    ToAgent.StopConsumers _,
                     ToAgent.Drain _,
                     ToAgent.ReadCatalog _,
                     ToAgent.Reconnect _,

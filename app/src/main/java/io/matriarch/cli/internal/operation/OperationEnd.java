@@ -19,6 +19,8 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.ConsumerStopped;
+import io.matriarch.protocol.event.ConsumerUnverified;
 import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.EtcdMoveAdvanced;
 import io.matriarch.protocol.event.EtcdMoveEnded;
@@ -156,6 +158,7 @@ public sealed interface OperationEnd {
             case StandbySetChosen e -> Optional.empty();
             case InstanceAdded e -> Optional.empty();
             case InstanceJoined e -> Optional.empty();
+            case ConsumerStopped _, ConsumerUnverified _ -> Optional.empty();
             case InstanceLost e -> Optional.empty();
             case InstanceHealthChanged e -> Optional.empty();
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _ -> Optional.empty();

@@ -22,6 +22,12 @@ public final class RiskMetrics {
             "failover",
             "successor",
             "slots",
+            "slot-lost",
+            "slot-nearly-lost",
+            "slot-retains-wal",
+            "slot-holds-vacuum",
+            "consumers",
+            "subscription-behind",
             "backup",
             "zones",
             "archive-gap",
@@ -135,6 +141,9 @@ public final class RiskMetrics {
             case "primary-alone" -> "alone";
             case "default-waiting" -> "defaults";
             case "slots-not-ready" -> "slots";
+            case "slot-lost", "slot-nearly-lost", "slot-retains-wal", "slot-holds-vacuum", "subscription-behind" ->
+                finding.code();
+            case "consumer-ahead", "consumer-stopped", "consumer-unverified" -> "consumers";
             // The exporter's figures have alerts of their own.
             case "wraparound" -> "";
             // It follows from the inventory alone.

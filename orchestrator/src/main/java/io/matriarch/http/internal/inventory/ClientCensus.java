@@ -4,6 +4,7 @@ import io.matriarch.agent.internal.access.AcceptedRules;
 import io.matriarch.agent.postgres.AccessRules;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LiveInputs;
+import io.matriarch.failover.RecordedObservations;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.internal.defaults.ChangedDefaults;
 import io.matriarch.inventory.internal.defaults.ConnectedClients;
@@ -11,7 +12,9 @@ import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.drain.ClientsReport.Connected;
+import io.matriarch.protocol.internal.sync.DurabilityReport;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -37,7 +40,22 @@ final class ClientCensus {
         var hasNoSidecars = around.pooler().isEmpty() && around.balancer().isEmpty();
         var isKnown =
                 hasNoSidecars || members.keySet().containsAll(state.instances().keySet());
-        return new ConnectedClients(isKnown, most, outsiders.toList());
+        return new ConnectedClients(isKnown, most, outsiders.toList(), asyncSubscriptions(view));
+    }
+
+    private static Optional<List<String>> asyncSubscriptions(ClusterView view) {
+        var leader = view.state().leader();
+        if (leader.isEmpty()) {
+            return Optional.of(List.of());
+        }
+        return view.live()
+                .map(live -> RecordedObservations.restore(live.observed())
+                        .node(leader.get().instance()))
+                .flatMap(primary -> primary.storage().integrityOrNone().durability())
+                .map(report -> report.lowered().stream()
+                        .filter(setting -> setting.subscription().isPresent())
+                        .map(DurabilityReport.LoweredCommit::subject)
+                        .toList());
     }
 
     private static boolean isAdmitted(DeclaredCluster declared, ClusterState state, String address) {

@@ -56,6 +56,23 @@ public final class ChangedDefaults {
                             _ -> Optional.empty())
                     .unless((clients, _) -> lockedOut(clients)),
             new DefaultSetting(
+                    NamedSetting.CONSUMERS_WAIT,
+                    "true",
+                    "false",
+                    settings -> Optional.of(
+                                    "consumers of logical slots reconnect once, and then get a change only when the standbys have it")
+                            .filter(_ -> settings.majorVersion().orElse(17) >= 17),
+                    _ -> Optional.empty()),
+            new DefaultSetting(
+                            NamedSetting.SUBSCRIPTION_SYNC,
+                            "true",
+                            "false",
+                            settings -> Optional.of(
+                                            "subscriptions wait for a standby, so that a failover loses none of their rows")
+                                    .filter(_ -> settings.rpoBytes() == 0),
+                            _ -> Optional.empty())
+                    .unless((clients, _) -> slowed(clients)),
+            new DefaultSetting(
                     NamedSetting.DISK_FULL_READ_ONLY,
                     "true",
                     "false",
@@ -182,6 +199,14 @@ public final class ChangedDefaults {
                         .reduce("%s, %s"::formatted)
                         .map("the clients at %s are locked out, unless pg_hba_rules or allow admit them"::formatted)
                 : Optional.of("clients may be locked out (an agent is unreachable, or has not listed them yet)");
+    }
+
+    private static Optional<String> slowed(ConnectedClients clients) {
+        return clients.asyncSubscriptions()
+                .map(names -> names.stream()
+                        .reduce("%s, %s"::formatted)
+                        .map("these apply only a few hundred transactions a second: %s"::formatted))
+                .orElse(Optional.of("subscriptions may be slowed (the primary's agent has not listed them)"));
     }
 
     private static boolean lacks(ChangedDefault change, ClusterSettings settings, List<InstanceSpec> members) {

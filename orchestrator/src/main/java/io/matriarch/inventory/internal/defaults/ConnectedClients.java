@@ -1,6 +1,7 @@
 package io.matriarch.inventory.internal.defaults;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The clients of a cluster's sidecars, by the reports of its agents.
@@ -8,8 +9,10 @@ import java.util.List;
  * @param isKnown false if one of them is unreachable, or has not counted them yet
  * @param mostOfOneServer PgBouncer's clients of the server that has most
  * @param outsiders the addresses at the service ports that the declared access rules refuse for every role
+ * @param asyncSubscriptions those that wait for no standby, in words; absent if the primary has not reported them
  */
-public record ConnectedClients(boolean isKnown, int mostOfOneServer, List<String> outsiders) {
+public record ConnectedClients(
+        boolean isKnown, int mostOfOneServer, List<String> outsiders, Optional<List<String>> asyncSubscriptions) {
     public ConnectedClients {
         outsiders = List.copyOf(outsiders);
     }

@@ -43,6 +43,19 @@ public record Condition(String code, SortedMap<String, String> values, String me
         REST_PORT,
         MONITORING,
         INTERNAL_ERROR,
+        SLOT_LOST,
+        SLOT_NEARLY_LOST,
+        SLOT_RETAINS_WAL,
+        SLOT_HOLDS_VACUUM,
+        /** A consumer has WAL that a failover has lost, and its slot is still there. The values are those of a ConsumerFinding. */
+        CONSUMER_AHEAD,
+        /** Its slot has been replaced. */
+        CONSUMER_STOPPED,
+        /** A consumer may have such WAL. The values are those of a ConsumerFinding. */
+        CONSUMER_UNVERIFIED,
+        /** A consumer does not wait for the standbys, although it should. */
+        CONSUMER_NOT_HELD,
+        SUBSCRIPTION_BEHIND,
         /** No fault: {@code apply} shows it, and the table of {@code list} does not. */
         ADVICE,
         /** From an older agent. No values. */

@@ -144,9 +144,8 @@ public record Configuration(
 
     private static final int LEAST_SLOTS = 16;
 
-    /** Of our defaults, those that an adopted server gets unless it has set them: they shorten a failover, and clients notice none. */
-    private static final List<String> FOR_FAILOVER =
-            List.of("wal_receiver_status_interval", "wal_retrieve_retry_interval");
+    /** Each side of a member's stream pings after half of this, so a stall of 5 s on the other side ends no stream. */
+    private static final String STREAM_TIMEOUT = "12s";
 
     /** Declared parameters that are not taken over, because they are fixed or no names of settings. */
     public List<String> ignoredParameters() {
@@ -294,6 +293,9 @@ public record Configuration(
         }
         lines.add("# Declare pg_parameters in the inventory, or use ALTER SYSTEM for what is not decided here.");
         var values = new TreeMap<String, String>(defaults());
+        if (!(role instanceof StartAs.Primary || role instanceof StartAs.PromotedAtStart)) {
+            ofStandbys().forEach(values::putIfAbsent);
+        }
         values.putAll(parameters.values());
         values.putAll(held(role));
         values.putAll(decided());
@@ -316,6 +318,26 @@ public record Configuration(
         return String.join("\n", lines) + "\n";
     }
 
+    /** Defaults for the WAL receiver. On a primary they would bind the workers of subscriptions. */
+    private Map<String, String> ofStandbys() {
+        var values = new TreeMap<String, String>();
+        values.put("wal_receiver_status_interval", "1s");
+        // Not less: each attempt to connect starts a process, just when a failover needs the processor.
+        values.put("wal_retrieve_retry_interval", "200ms");
+        if (inherited.isEmpty()) {
+            values.put("wal_receiver_timeout", STREAM_TIMEOUT);
+        }
+        return values;
+    }
+
+    /** A standby asks for its own WAL sender's timeout, so that consumers and pg_basebackup keep the server's. */
+    private String senderTimeout(Upstream upstream) {
+        var isOurs = MemberSettings.isMember(settings, upstream) || MemberSettings.isOtherSite(settings, upstream);
+        return isOurs && inherited.isEmpty() && !parameters.values().containsKey("wal_sender_timeout")
+                ? " options=-cwal_sender_timeout=" + STREAM_TIMEOUT
+                : "";
+    }
+
     /** What a declared parameter may change. */
     private Map<String, String> defaults() {
         var slots = Math.max(LEAST_SLOTS, 2 * settings.members().size() + 8);
@@ -330,14 +352,6 @@ public record Configuration(
         values.put("wal_keep_size", "256MB");
         values.put("max_slot_wal_keep_size", "4GB");
         values.put("hot_standby_feedback", "on");
-        // Each side pings after half of this, so a stall of 5 s on the other side ends no stream.
-        values.put("wal_sender_timeout", "12s");
-        values.put("wal_receiver_timeout", "12s");
-        values.put("wal_receiver_status_interval", "1s");
-        // So long a standby that nobody has told anything waits between two attempts to reach its leader; the default
-        // is
-        // 5 s. Each starts a process, which takes tens of milliseconds of a processor just when others need it.
-        values.put("wal_retrieve_retry_interval", "200ms");
         // Crash recovery begins by forcing everything to disk: one call for the file system instead of one for each
         // file. It
         // reports errors since Linux 5.8.
@@ -366,7 +380,7 @@ public record Configuration(
         }
         values.putAll(parameters.usual());
         inherited.ifPresent(before -> {
-            values.keySet().retainAll(FOR_FAILOVER);
+            values.clear();
             values.putAll(before);
             values.putAll(tls().defaults());
         });
@@ -491,6 +505,7 @@ public record Configuration(
                                                         ? SitePair.LINK
                                                         : settings.instance(),
                                                 upstream.epoch()))
+                                + senderTimeout(upstream)
                                 + " dbname=postgres"
                                 + (upstream.onlyAsPrimary() ? " target_session_attrs=primary" : ""));
                 if (MemberSettings.isOtherSite(settings, upstream)) {

@@ -226,7 +226,7 @@ public final class Postmaster {
         fences.incrementAndGet();
         var deadline = waiting.deadline(KILL_PATIENCE);
         var current = child;
-        if (current != null) {
+        if (current != null && !processes.postmaster().equals(Optional.of(current.pid()))) {
             current.destroyForcibly();
         }
         return processes.killAll(KILL_PATIENCE) && awaitExit(deadline)

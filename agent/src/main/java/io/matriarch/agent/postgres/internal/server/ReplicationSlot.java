@@ -77,7 +77,11 @@ public record ReplicationSlot(
     }
 
     public static boolean isOfAUser(String name, ClusterName cluster) {
-        return !isOfAMember(name, cluster) && !TABLE_SYNC.matcher(name).matches();
+        return !isOfAMember(name, cluster) && !isOfATableCopy(name);
+    }
+
+    public static boolean isOfATableCopy(String name) {
+        return TABLE_SYNC.matcher(name).matches();
     }
 
     public boolean isLogical() {

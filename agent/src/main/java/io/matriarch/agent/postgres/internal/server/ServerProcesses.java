@@ -123,9 +123,13 @@ public final class ServerProcesses {
      */
     public boolean killAll(Duration patience) {
         return waiting.until(waiting.deadline(patience), BETWEEN_LOOKS, () -> {
+            // The postmaster is stopped, because it would start others. It dies last, because its death ends every wait
+            // for standbys.
+            var postmaster = postmaster();
+            postmaster.ifPresent(Signal.STOP::send);
+            postmaster.map(this::childrenOf).orElse(List.of()).forEach(ServerProcesses::kill);
+            postmaster.flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
             var left = all();
-            // The postmaster first: it would start others.
-            postmaster().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
             left.forEach(ServerProcesses::kill);
             return left.isEmpty();
         });

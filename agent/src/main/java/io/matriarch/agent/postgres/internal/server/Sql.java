@@ -159,6 +159,11 @@ public final class Sql implements AutoCloseable {
                     address, port, database, user, password, from, options, tls, replication, socket, List.of());
         }
 
+        /** The same for the commands of the replication protocol. */
+        public Target forReplication() {
+            return new Target(address, port, database, user, password, from, options, tls, true, socket, fallbacks);
+        }
+
         /** The same with {@link SuperuserSession#CATALOG_WORK}. */
         public Target forCatalogWork() {
             var all = options + SuperuserSession.CATALOG_WORK;

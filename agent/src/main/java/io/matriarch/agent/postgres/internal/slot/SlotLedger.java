@@ -60,7 +60,7 @@ public final class SlotLedger {
         }
     }
 
-    synchronized boolean contains(String name) {
+    public synchronized boolean contains(String name) {
         return names.contains(name);
     }
 

@@ -291,6 +291,7 @@ public final class ReplayIsLiveState implements Checker {
                     ToAgent.Upgrade _,
                     ToAgent.FindDrift _,
                     ToAgent.ChangeCatalog _,
+                    ToAgent.StopConsumers _,
                     ToAgent.Drain _,
                     ToAgent.ReadCatalog _,
                     ToAgent.Reconnect _,

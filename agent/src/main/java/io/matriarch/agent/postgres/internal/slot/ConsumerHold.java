@@ -1,0 +1,58 @@
+package io.matriarch.agent.postgres.internal.slot;
+
+import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.NamedSetting;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Matriarch's line of {@code synchronized_standby_slots} in postgresql.conf. From PostgreSQL 17 on, a logical slot with the flag
+ * {@code failover} sends only WAL that all the standbys in it have flushed (ADR 72).
+ */
+public final class ConsumerHold {
+
+    private static final String PARAMETER = "synchronized_standby_slots";
+    private static final String MARK = " # consumers wait for these";
+    private static final int FIRST_VERSION = 17;
+    private static final Pattern LINE = Pattern.compile("(?m)^.*" + MARK + "$");
+
+    /** A standby in synchronous_standby_names, as quorum mode names it. */
+    private static final Pattern SYNCHRONOUS = Pattern.compile("\"([^\"@]+)@\\d+\"");
+
+    private ConsumerHold() {}
+
+    /** The rendered postgresql.conf with an empty line, where the hold applies. A list that a user has declared stays theirs. */
+    public static String addTo(String rendered, ClusterSettings settings, int major) {
+        var applies = major >= FIRST_VERSION
+                && settings.value(NamedSetting.CONSUMERS_WAIT).orElse(false)
+                && !Configuration.valuesIn(rendered).containsKey(PARAMETER);
+        return applies ? rendered + line(List.of()) + "\n" : rendered;
+    }
+
+    public static boolean isIn(String text) {
+        return LINE.matcher(text).find();
+    }
+
+    /**
+     * Fills the line in, if {@code text} has it. In quorum mode it has the synchronous set, which etcd has recorded before PostgreSQL is told.
+     *
+     * @param inAsyncMode the standbys for a primary without such a set
+     */
+    public static String filledIn(String text, List<InstanceId> inAsyncMode) {
+        var synchronous = SYNCHRONOUS
+                .matcher(Configuration.waitsForIn(text))
+                .results()
+                .map(name -> InstanceId.parse(name.group(1)))
+                .toList();
+        return LINE.matcher(text).replaceAll(line(synchronous.isEmpty() ? inAsyncMode : synchronous));
+    }
+
+    private static String line(List<InstanceId> standbys) {
+        return standbys.stream()
+                .map(InstanceId::slotName)
+                .collect(Collectors.joining(",", PARAMETER + " = '", "'" + MARK));
+    }
+}

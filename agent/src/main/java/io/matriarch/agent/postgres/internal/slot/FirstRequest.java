@@ -1,0 +1,86 @@
+package io.matriarch.agent.postgres.internal.slot;
+
+import io.matriarch.agent.postgres.TimelineHistory;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.slot.ConsumerFinding;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Judges a consumer by its first request after a promotion (ADR 72). A position beyond the switch point proves that it is ahead, unless
+ * this server can have sent that position itself.
+ *
+ * @param confirmed the slot's position when this agent first saw it
+ * @param sent its count of transactions on the standby
+ * @param wasFlagged whether it had the flag {@code failover} there
+ * @param idleAt the last poll that showed no session; absent if the consumer may have come and gone before this agent watched
+ */
+record FirstRequest(Lsn confirmed, long sent, boolean wasFlagged, Optional<Instant> idleAt) {
+
+    /** Some consumers add a little to their position. No commit record fits into this. */
+    private static final long SLACK_BYTES = 39;
+
+    /** No consumer connects, stores a change and connects again within this. A subscription retries after 200 ms at the soonest. */
+    private static final Duration NO_ROOM_FOR_A_SESSION = Duration.ofMillis(200);
+
+    /** The same where no transaction has been decoded at all. */
+    private static final Duration NO_ROOM_FOR_AN_IDLE_SESSION = Duration.ofSeconds(2);
+
+    sealed interface Verdict {
+
+        record Waiting(FirstRequest next) implements Verdict {}
+
+        record Behind() implements Verdict {}
+
+        record Ahead(ConsumerFinding finding) implements Verdict {}
+
+        /** @param isOfLastPromotion false if the slot has not moved since an earlier one */
+        record Unknown(ConsumerFinding finding, boolean isOfLastPromotion) implements Verdict {}
+    }
+
+    static FirstRequest onStandby(SlotPoll.Slot slot, SlotPoll poll) {
+        return new FirstRequest(slot.position(), slot.sent(), slot.failover(), Optional.of(poll.at()));
+    }
+
+    static FirstRequest unwatched(SlotPoll.Slot slot) {
+        return new FirstRequest(slot.position(), 0, false, Optional.empty());
+    }
+
+    /** After a poll of the primary. */
+    Verdict after(SlotPoll.Slot slot, SlotPoll poll, TimelineHistory history) {
+        var last = history.begin();
+        var first = history.ancestors().stream()
+                .map(TimelineHistory.Ancestor::leftAt)
+                .filter(point -> point.isAtLeast(confirmed))
+                .reduce(last, Lsn::min);
+        var request = slot.session().flatMap(SlotPoll.Session::request);
+        var from = request.map(SlotPoll.Request::from);
+        var unknown = new Verdict.Unknown(
+                new ConsumerFinding(slot.name(), history.current(), first, from), first.equals(last));
+        if (request.isEmpty()) {
+            return slot.sent() > sent || isBeyond(slot.position(), last)
+                    ? unknown
+                    : new Verdict.Waiting(new FirstRequest(
+                            confirmed,
+                            sent,
+                            wasFlagged,
+                            idleAt.map(before -> slot.session().isPresent() ? before : poll.at())));
+        }
+        if (!from.get().equals(Lsn.ZERO) && !isBeyond(from.get(), first)) {
+            return new Verdict.Behind();
+        }
+        return isBeyond(from.get(), poll.end()) || (isBeyond(from.get(), last) && isFirst(request.get(), slot))
+                ? new Verdict.Ahead(new ConsumerFinding(slot.name(), history.current(), last, from))
+                : unknown;
+    }
+
+    private boolean isFirst(SlotPoll.Request request, SlotPoll.Slot slot) {
+        var limit = slot.sent() == sent ? NO_ROOM_FOR_AN_IDLE_SESSION : NO_ROOM_FOR_A_SESSION;
+        return idleAt.filter(idle -> request.at().isBefore(idle.plus(limit))).isPresent();
+    }
+
+    private static boolean isBeyond(Lsn position, Lsn point) {
+        return position.value() - point.value() > SLACK_BYTES;
+    }
+}
