@@ -28,12 +28,12 @@ final class Consumer {
         settings.put("poll.interval.ms", "50");
         settings.put("errors.retry.delay.max.ms", "2000");
         settings.put("retriable.restart.connector.wait.ms", "2000");
-        try (var rows = new PrintStream(new FileOutputStream(arguments[1] + "/rows", true), true);
-                var engine = DebeziumEngine.create(Json.class)
-                        .using(settings)
-                        .notifying(change -> rows.println(change.key().replaceAll("[^-0-9]", "")))
-                        .build()) {
-            engine.run();
+        try (var rows = new PrintStream(new FileOutputStream(arguments[1] + "/rows", true), true)) {
+            DebeziumEngine.create(Json.class)
+                    .using(settings)
+                    .notifying(change -> rows.println(change.key().replaceAll("[^-0-9]", "")))
+                    .build()
+                    .run();
         }
     }
 }

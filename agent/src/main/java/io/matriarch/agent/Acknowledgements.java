@@ -16,6 +16,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.internal.sync.SynchronousReads;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -278,6 +279,9 @@ final class Acknowledgements {
         record.current().standbys().forEach(id -> members.add(StandbyName.of(id, Optional.of(record.epoch()))));
         var holding = counted(turn, record)
                 .filter(link -> members.contains(link.applicationName()) && has(link, end))
+                // A standby passes /sync once the former sets are gone.
+                .filter(link -> !SynchronousReads.arePromised(turn.config.settings())
+                        || link.replayed().filter(lsn -> lsn.isAtLeast(end)).isPresent())
                 .map(StandbyLink::applicationName)
                 .distinct()
                 .count();

@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.callback.CallbackRunner;
+import io.matriarch.agent.identity.IdentityGuard;
 import io.matriarch.agent.internal.deadman.DeadmanLink;
 import io.matriarch.agent.internal.deadman.DeadmanProcess;
 import io.matriarch.agent.internal.shell.CrashLoop;
@@ -18,6 +19,7 @@ import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.IntegrityWork;
 import io.matriarch.agent.postgres.internal.host.HeapTrimmer;
+import io.matriarch.agent.postgres.internal.server.ServerProcesses;
 import io.matriarch.agent.sidecar.AddressKeeper;
 import io.matriarch.agent.sidecar.PoolerExporter;
 import io.matriarch.agent.sidecar.SidecarKeeper;
@@ -139,7 +141,12 @@ public final class AgentMain {
         var crashes = new CrashLoop(
                 AgentFiles.directory(base, config.instance()), config.settings().rto(), InstantSource.system());
         crashes.checkStart();
-        try (var _ = QueuedLog.open();
+        var identity = new IdentityGuard(AgentFiles.directory(base, config.instance()), config, waiting);
+        if (!identity.awaitAddress()) {
+            return CANNOT_START;
+        }
+        try (identity;
+                var _ = QueuedLog.open();
                 var failures = new Failures(troubles.of(Condition.Code.INTERNAL_ERROR));
                 var dcs = new AgentEtcd(config, troubles, ticker);
                 var files = open(config, usual, replaced, dcs.lease(), waiting);
@@ -152,7 +159,7 @@ public final class AgentMain {
                     "pg_data",
                     location.problem().map(problem -> config.instance() + ": " + problem));
             dcs.start(files);
-            var status = run(config, location.home(), files, dcs, troubles, failures, gone);
+            var status = run(config, location.home(), files, dcs, identity, troubles, failures, gone);
             if (status == BROKEN) {
                 crashes.recordFailure();
             }
@@ -167,6 +174,7 @@ public final class AgentMain {
             Home home,
             AgentFiles files,
             AgentEtcd dcs,
+            IdentityGuard identity,
             Troubles troubles,
             Failures failures,
             CountDownLatch gone)
@@ -175,6 +183,9 @@ public final class AgentMain {
         var account = account();
         var waiting = new Waiting(ticker, Pause.real());
         var agent = AgentFiles.directory(Path.of(config.baseDirectory()), config.instance());
+        if (!mayStart(identity, home, files, dcs)) {
+            return CANNOT_START;
+        }
         try (var extensions = ExtensionInstaller.start(
                         home.directory(), why -> troubles.tell(Condition.Code.EXTENSIONS, "extensions", why));
                 var server = new LocalPostgres(
@@ -213,6 +224,7 @@ public final class AgentMain {
                     dcs.lease(),
                     dcs::configure,
                     guardian,
+                    identity,
                     new Around(
                             sidecars,
                             address,
@@ -234,6 +246,18 @@ public final class AgentMain {
                         stop.run();
                         await(gone);
                     })));
+            var refusal = identity.refusal();
+            if (refusal.isPresent()) {
+                LOG.error(
+                        "stopping PostgreSQL, the sidecars and the agent: {}",
+                        refusal.get().why());
+                server.kill();
+                address.withdraw();
+                sidecars.retire();
+                if (!refusal.get().isRemoved()) {
+                    return CANNOT_START;
+                }
+            }
             if (end == AgentLoop.End.RETIRED && !signalled.get()) {
                 // The instance has left its cluster.
                 files.forgetEtcd();
@@ -246,6 +270,25 @@ public final class AgentMain {
                 case BROKEN -> BROKEN;
             };
         }
+    }
+
+    /** A server that runs is not kept waiting for its lease, and a new member has nothing to do harm with. */
+    private static boolean mayStart(IdentityGuard identity, Home home, AgentFiles files, AgentEtcd dcs)
+            throws IOException, InterruptedException {
+        var etcd = dcs.lease().caller();
+        if (etcd.isPresent()
+                && files.pledge().assignment().isPresent()
+                && new ServerProcesses(home.data(), new Waiting(Ticker.system(), Pause.real()))
+                        .postmaster()
+                        .isEmpty()) {
+            identity.askEtcd(etcd.get());
+        }
+        if (identity.refusal().isEmpty()) {
+            return true;
+        }
+        LOG.error("the agent does not start: {}", identity.refusal().get().why());
+        files.disableStartAtBoot();
+        return false;
     }
 
     private static AgentFiles open(

@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.identity.IdentityGuard;
 import io.matriarch.agent.internal.deadman.FenceWatch;
 import io.matriarch.agent.internal.deadman.Guardian;
 import io.matriarch.agent.internal.shell.Failures;
@@ -67,6 +68,7 @@ final class AgentProcess {
     private final LeaderLease lease;
     private final Consumer<AgentConfig> etcdSettings;
     private final Guardian guardian;
+    private final IdentityGuard identity;
     private final Around around;
     private final Path walDirectory;
     private final String build;
@@ -93,6 +95,7 @@ final class AgentProcess {
             LeaderLease lease,
             Consumer<AgentConfig> etcdSettings,
             Guardian guardian,
+            IdentityGuard identity,
             Around around,
             Path walDirectory,
             String build,
@@ -105,6 +108,7 @@ final class AgentProcess {
         this.lease = lease;
         this.etcdSettings = etcdSettings;
         this.guardian = guardian;
+        this.identity = identity;
         this.around = around;
         this.walDirectory = walDirectory;
         this.build = build;
@@ -174,7 +178,15 @@ final class AgentProcess {
             orchestrators.complete(control);
             calls.sendThrough(control::sendToNewest);
             var publisher = new Publisher(
-                    lease, walDirectory, threads, clock, byEtcd -> inputs.add(new Input.Heard(byEtcd)), calls);
+                    lease,
+                    walDirectory,
+                    threads,
+                    clock,
+                    byEtcd -> {
+                        identity.contactChanged();
+                        inputs.add(new Input.Heard(byEtcd));
+                    },
+                    calls);
             var outlets = new AgentLoop.Outlets(
                     server,
                     backups,
@@ -209,6 +221,7 @@ final class AgentProcess {
             around.begin(inputs::add);
             files.announce(socket);
             running.accept(loop::end);
+            identity.watch(lease.caller(), loop::end);
             LOG.info("agent of {} is listening on {}", config.instance(), socket);
             sidecars.execute(this::awaitLeaseAndRehearse);
             shutdown.start();
@@ -230,6 +243,8 @@ final class AgentProcess {
         }
         failures.isolate("the REST certificate", () -> https.consider(state.config()));
         failures.isolate("the etcd settings", () -> etcdSettings.accept(state.config()));
+        identity.consider(
+                state.config(), state.channels().stream().anyMatch(channel -> channel != Input.DECIDER_CHANNEL));
         around.consider(state, now, failures);
         sidecars.execute(() -> {
             var serverStops = state.duty().isStopping() || state.server().isDown();

@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.ReceiverGate;
 import io.matriarch.agent.postgres.internal.parameter.StandbyLimits;
 import io.matriarch.protocol.agent.Assignment.Follow;
 import io.matriarch.protocol.agent.Member;
@@ -28,6 +29,9 @@ final class Following {
 
     /** A standby that has not streamed for so long is checked. */
     static final Duration SHOULD_STREAM = Duration.ofSeconds(3);
+
+    /** Between the checks of a standby that connects only after one has passed. */
+    private static final Duration BEFORE_A_CONNECTION = Duration.ofMillis(500);
 
     private static final Duration LONGEST_BETWEEN_CHECKS = Duration.ofSeconds(60);
 
@@ -226,7 +230,7 @@ final class Following {
         switch (fit.get()) {
             case Fit.CanStream _, Fit.BlocksCommits _ -> turn.serve(new ServerWork.Follow(leader));
             case Fit.InArchive() -> turn.serve(new ServerWork.Follow(leader.after(CatchUp.RESTORE_FROM_ARCHIVE)));
-            case Fit.Unknown(var why) -> whenUnknown(turn, leader, why);
+            case Fit.Unknown(var why, var _) -> whenUnknown(turn, leader, why);
             case Fit.Untold(var advancing) -> whenUntold(turn, leader, advancing);
             case Fit.Ahead ahead -> {
                 RepairProgress.checkFitSoon(turn);
@@ -238,7 +242,7 @@ final class Following {
     }
 
     private static void whenUnknown(Turn turn, Upstream leader, String why) {
-        if (mayFollowUnchecked(turn)) {
+        if (mayFollowUnchecked(turn) && cannotBeCompared(turn)) {
             turn.serve(new ServerWork.Follow(leader));
         } else if (isLeftByAnother(turn, leader)) {
             turn.serve(new ServerWork.Detach());
@@ -298,6 +302,14 @@ final class Following {
                         .isEmpty();
     }
 
+    /** Not an upstream that is unreachable or has less WAL: it may come back with another fork's. */
+    private static boolean cannotBeCompared(Turn turn) {
+        return turn.repair
+                .fit()
+                .filter(fit -> fit instanceof Fit.Untold || (fit instanceof Fit.Unknown unknown && unknown.isRefused()))
+                .isPresent();
+    }
+
     private static Optional<Timeline> ownTimeline(Turn turn) {
         return turn.pledge.stored().lastLeader().flatMap(LastLeader::ownTimeline);
     }
@@ -325,7 +337,7 @@ final class Following {
                 case Fit.Foreign(var theirs) -> {
                     turn.blockedBy("the upstream has a different system identifier: " + theirs);
                 }
-                case Fit.Unknown(var why) -> turn.blockedBy("the upstream is unreachable: " + why);
+                case Fit.Unknown(var why, var _) -> turn.blockedBy("the upstream is unreachable: " + why);
                 case Fit.Untold _ -> turn.blockedBy(quotedOr(turn, UNTOLD));
                 case Fit.Ahead ahead -> turn.blockedBy(lacking(ahead));
                 case Fit.CanStream _, Fit.BlocksCommits _ -> turn.blockedBy(whyNotYet(turn));
@@ -343,9 +355,11 @@ final class Following {
             }
         }
         var since = turn.server.sinceNanos();
+        var awaitsCheck = ReceiverGate.OPEN.in(turn.config.settings()).guards();
         if (turn.duty.side().isEmpty()
-                && turn.isDue(since + SHOULD_STREAM.toNanos())
-                && RepairProgress.beginCheck(turn, pauseAfterCheck(turn.repair.checks()))) {
+                && (awaitsCheck || turn.isDue(since + SHOULD_STREAM.toNanos()))
+                && RepairProgress.beginCheck(
+                        turn, awaitsCheck ? BEFORE_A_CONNECTION : pauseAfterCheck(turn.repair.checks()))) {
             turn.serve(new ServerWork.CheckFit(leader));
         }
     }
@@ -478,7 +492,8 @@ final class Following {
             case Fit.Diverged _, Fit.OtherFork _ -> Rebuilding.begin(turn, new ServerWork.Rewind(leader), leader);
             case Fit.WalRemoved _ -> copy(turn, leader);
             case Fit.Foreign(var theirs) -> turn.blockedBy("the upstream has a different system identifier: " + theirs);
-            case Fit.Unknown(var why) -> startUndecided(turn, leader, whole, "the upstream is unreachable: " + why);
+            case Fit.Unknown(var why, var _) ->
+                startUndecided(turn, leader, whole, "the upstream is unreachable: " + why);
             // The rewind keeps all WAL in quarantine and fails, after which it is copied.
             case Fit.Untold _
             when isUnreadable(turn, whole) -> Rebuilding.begin(turn, new ServerWork.Rewind(leader), leader);
@@ -510,7 +525,10 @@ final class Following {
     private static void startUndecided(Turn turn, Upstream leader, DataDirectory.Present whole, String why) {
         turn.blockedBy(why);
         if (whole.standby()) {
-            turn.serve(mayFollowUnchecked(turn) ? new ServerWork.StartStandby(leader) : new ServerWork.StartAlone());
+            turn.serve(
+                    mayFollowUnchecked(turn) && cannotBeCompared(turn)
+                            ? new ServerWork.StartStandby(leader)
+                            : new ServerWork.StartAlone());
         } else if (turn.isToLead()
                 && ownTimeline(turn).isPresent()
                 && turn.repair.fit().orElse(null) instanceof Fit.Unknown) {

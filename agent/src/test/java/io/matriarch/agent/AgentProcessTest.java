@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.identity.IdentityGuard;
 import io.matriarch.agent.internal.shell.Failures;
 import io.matriarch.agent.logs.LogShipper;
 import io.matriarch.agent.postgres.Backups;
@@ -141,6 +142,7 @@ class AgentProcessTest {
                     lease,
                     config -> onStep.accept(config),
                     guardian,
+                    new IdentityGuard(base, config(timings), new Waiting(ticker, Pause.real())),
                     new Around(
                             sidecars, address, poolers, logs, extensions, space, new Callbacks((_, _) -> {}), troubles),
                     base,

@@ -89,7 +89,7 @@ record RemovalOperation(DecisionContext context, Removal removal) implements Ope
     public Optional<Ending> force() {
         return Optional.of(Ending.atOnce(
                         "the control of servers that have not stopped yet; the cluster is removed at once",
-                        new ClusterRemoved(id(), false, context.now())))
+                        new ClusterRemoved(id(), false, Optional.of(true), context.now())))
                 .filter(_ -> !removal.deleteData());
     }
 

@@ -8,6 +8,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Removal;
 import io.matriarch.protocol.event.ClusterRemoved;
 import java.time.Instant;
+import java.util.Optional;
 
 /** How far the removal of a whole cluster has come. */
 final class RemovalProgress {
@@ -21,7 +22,9 @@ final class RemovalProgress {
             return Reaction.of(new ClusterRemoved(removal.operation(), false, now));
         }
         var done = state.instances().keySet().stream().allMatch(id -> isLetGo(removal, seen.node(id), now));
-        return done ? Reaction.of(new ClusterRemoved(removal.operation(), removal.deleteData(), now)) : Reaction.none();
+        return done
+                ? Reaction.of(new ClusterRemoved(removal.operation(), removal.deleteData(), Optional.of(true), now))
+                : Reaction.none();
     }
 
     /** When data shall go, a node has to have said that it is gone; else one that cannot be reached is let go as it is. */

@@ -160,7 +160,7 @@ final class Revocation implements FailoverRule {
     @Override
     public Assessment whenUnhealthy(LeaderCondition.Unhealthy unhealthy) {
         var said = said(unhealthy);
-        if (unhealthy.trouble() == Trouble.ENDING && isRevocable() && !wasStoppedInVain()) {
+        if (unhealthy.trouble() == Trouble.ENDING && isRevocable() && !wasStoppedInVain() && !mustKeepItsWal()) {
             return revoke("PostgreSQL on the primary is exiting", said.evidence());
         }
         if (unhealthy.trouble() == Trouble.DESERTED) {

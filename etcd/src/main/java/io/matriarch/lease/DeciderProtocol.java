@@ -84,6 +84,16 @@ public final class DeciderProtocol {
                                 .isPresent())));
     }
 
+    /** Reads only the state that an orchestrator has stored; empty if there is none, or etcd does not answer. */
+    public LeaseStep<Optional<ClusterState>> storedState() {
+        return new LeaseStep.Transact<>(
+                LeaderTransactions.readOne(keys.base()),
+                reply -> new LeaseStep.Done<>(answer(reply)
+                        .flatMap(LeaderTransactions::one)
+                        .flatMap(key -> DeciderKeys.parseBase(key.value()))
+                        .map(DeciderView.Base::state)));
+    }
+
     /** A lease for the decider key. */
     public static LeaseStep<Optional<Long>> grant(Duration ttl) {
         return new LeaseStep.Grant<>(ttl, reply -> new LeaseStep.Done<>(answer(reply)));

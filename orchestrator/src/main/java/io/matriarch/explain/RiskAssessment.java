@@ -14,6 +14,7 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.evidence.CandidateVerdict;
@@ -26,6 +27,7 @@ import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.sync.DeadlineWaiver;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.internal.sync.SynchronousReads;
 import io.matriarch.service.internal.PoolLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,6 +123,12 @@ public final class RiskAssessment {
         live.conditionsOf(primary).stream()
                 .filter(condition -> condition.subject().equals(PublishedPasswords.SUBJECT))
                 .forEach(condition -> findings.add(Risk.Finding.warning("published-password", condition.message())));
+        SynchronousReads.staleServices(
+                        state.settings(),
+                        state.instances().values().stream()
+                                .map(InstanceState::spec)
+                                .toList())
+                .forEach(text -> findings.add(Risk.Finding.warning("stale-reads", text)));
         ChangedDefaults.waiting(state).forEach(text -> findings.add(Risk.Finding.warning("default-waiting", text)));
         live.site().flatMap(site -> SiteRisk.of(state.name(), site)).ifPresent(findings::add);
         findings.sort(Comparator.comparing(finding -> !finding.prevents()));

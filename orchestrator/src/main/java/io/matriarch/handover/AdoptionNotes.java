@@ -2,6 +2,8 @@ package io.matriarch.handover;
 
 import io.matriarch.handover.HostSurvey.Patroni;
 import io.matriarch.protocol.internal.member.MemberNames;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.SslMode;
@@ -36,7 +38,20 @@ final class AdoptionNotes {
             "failsafe_mode",
             "; Matriarch has its own, which is always on",
             "restapi.verify_client",
-            ", so the REST API accepts no write requests");
+            ", so the REST API accepts no write requests",
+            "restapi without authentication",
+            "; write requests need patroni_password",
+            "restapi.allowlist_include_members",
+            " to members that are added later; patroni_allowlist has today's addresses",
+            "postgresql.use_slots: false",
+            "; each member gets a replication slot",
+            "postgresql.use_pg_rewind: false",
+            ", which is its default; a diverged member is rewound or cloned, and its WAL is kept in quarantine",
+            "postgresql.recovery_conf",
+            " to a new role; each host keeps the values that it has now");
+
+    private static final List<String> OF_UPSTREAM =
+            List.of("host", "port", "primary_slot_name", "recovery_min_apply_delay");
 
     private final ClusterSpec spec;
     private final ClusterSurvey survey;
@@ -50,6 +65,8 @@ final class AdoptionNotes {
     static List<String> of(ClusterSpec spec, ClusterSurvey survey) {
         var all = new AdoptionNotes(spec, survey);
         survey.patroni().ifPresent(all::ofPatroni);
+        survey.patroni().ifPresent(all::ofGuarantees);
+        all.ofTags();
         all.ofReplication();
         all.ofVariables();
         all.ofPooler();
@@ -84,12 +101,17 @@ final class AdoptionNotes {
                 .formatted(spec.settings().rto().toSeconds()));
         var dynamic = patroni.dynamic().properties().stream()
                 .filter(entry -> !CARRIED.contains(entry.getKey()) && !TIMINGS.contains(entry.getKey()))
-                .filter(entry -> !entry.getValue().asText().equals("false"))
+                .filter(entry -> !entry.getValue().asText().equals("false") || COUNTERPARTS.containsKey(entry.getKey()))
                 .map(entry -> entry.getKey());
         var local = survey.hosts().stream()
                 .flatMap(host -> host.patroni().stream())
                 .flatMap(own -> own.localKeys().stream());
-        Stream.concat(dynamic, local)
+        var upstream = patroni.dynamic().path("standby_cluster").properties().stream()
+                .filter(entry -> !OF_UPSTREAM.contains(entry.getKey())
+                        && !entry.getValue().isNull())
+                .map(entry -> "standby_cluster." + entry.getKey());
+        Stream.of(dynamic, local, upstream)
+                .flatMap(keys -> keys)
                 .distinct()
                 .forEach(key -> notes.add(
                         "Patroni's %s does not carry over%s".formatted(key, COUNTERPARTS.getOrDefault(key, ""))));
@@ -122,6 +144,59 @@ final class AdoptionNotes {
         noteIf(
                 patroni.dynamic().at("/standby_cluster/host").asText().contains(","),
                 "pg_upstream names one server, so the cluster no longer follows a failover among the hosts of standby_cluster; name a service address instead");
+    }
+
+    /** Where a setting keeps its name and promises less, by Matriarch's rules or by the inventory's choice. */
+    private void ofGuarantees(Patroni patroni) {
+        var settings = spec.settings();
+        var policy = SyncPolicy.of(settings);
+        var standbys = spec.instances().size() - 1;
+        var isQuorum = patroni.dynamic().path("synchronous_mode").asText().equalsIgnoreCase("quorum");
+        noteIf(patroni.isOn("pause"), "Patroni's pause does not carry over; run `matriarch pause` after the adoption");
+        noteIf(
+                patroni.isOn("synchronous_mode") && patroni.isOn("synchronous_mode_strict") && !policy.strict(),
+                "synchronous mode is no longer strict: without a standby, the primary commits alone; declare pg_sync_strict: true");
+        noteIf(
+                patroni.isOn("synchronous_mode") && !isQuorum && policy.acknowledgements(standbys) < standbys,
+                "every standby of the quorum passes /sync and fails /async, although a commit waits for only some; to read your own writes through /sync, declare synchronous_commit: remote_apply and pg_sync_node_count: %d"
+                        .formatted(standbys));
+        noteIf(
+                isQuorum
+                        && spec.instances().stream()
+                                .anyMatch(member -> member.patroni().syncPriority() > 1),
+                "sync_priority also selects the standbys of a quorum, which it did not under Patroni");
+        var lag = patroni.dynamic().path("maximum_lag_on_failover").asLong(ClusterSettings.DEFAULT_RPO_BYTES);
+        noteIf(
+                settings.rpoBytes() > Math.max(0, lag),
+                "a failover may lose %d bytes (pg_rpo), and maximum_lag_on_failover is %d; pg_rpo: 0 loses nothing"
+                        .formatted(settings.rpoBytes(), lag));
+        noteIf(
+                survey.primary().setting("max_slot_wal_keep_size").equals("-1"),
+                "a lost member's slot does not expire, and retains WAL until `matriarch remove`; on a filling disk any slot may be invalidated");
+    }
+
+    /** An inventory that was written by hand may lack a tag that keeps a member out. */
+    private void ofTags() {
+        for (var host : survey.hosts()) {
+            var declared = spec.instance(host.instance()).orElseThrow().patroni();
+            var flags = Map.of(
+                    "nofailover", declared.nofailover(),
+                    "nosync", declared.nosync() || declared.syncPriority() == 0,
+                    "noloadbalance", declared.noloadbalance(),
+                    "nostream", declared.nostream());
+            host.patroni()
+                    .ifPresent(own -> new TreeMap<>(flags).forEach((tag, isDeclared) -> {
+                        var priority =
+                                own.tags().path(tag.substring(2) + "_priority").asInt(1);
+                        noteIf(
+                                !isDeclared
+                                        && (own.tags().hasNonNull(tag)
+                                                ? own.tags().get(tag).asBoolean()
+                                                : priority <= 0),
+                                "the inventory lacks the tag %s of %s, so it does not carry over"
+                                        .formatted(tag, host.instance()));
+                    }));
+        }
     }
 
     /** What the hosts have and the inventory lacks. */
@@ -218,7 +293,7 @@ final class AdoptionNotes {
                 "without wal_log_hints or data checksums, a former primary is cloned instead of rewound");
         noteIf(
                 !survey.uncopiedLogicalSlots().isEmpty(),
-                "the logical slots %s are lost in a failover until pg_slot_sync is true, which restarts each standby once and needs hot_standby_feedback"
+                "the logical slots %s have no copy on some standby, so no slot, not even a permanent one, survives a failover until pg_slot_sync is true, which restarts each standby once and needs hot_standby_feedback"
                         .formatted(survey.uncopiedLogicalSlots()));
     }
 }

@@ -23,6 +23,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.defaults.DefaultParameters;
 import io.matriarch.protocol.internal.host.HostNames;
+import io.matriarch.protocol.internal.sync.SynchronousReads;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -106,6 +107,8 @@ public record ApplyPlan(List<PlanStep> steps) {
                     .flatMap(upstream -> Optional.ofNullable(tenants.get(upstream.address())))
                     .flatMap(copied -> Optional.ofNullable(current.get(copied.cluster())))
                     .ifPresent(copied -> contradictions.checkReplicator(declared.spec(), copied));
+            SynchronousReads.staleServices(declared.spec().settings(), ChangedDefaults.members(declared, state))
+                    .forEach(rule -> contradictions.add(name.value(), "", rule));
             ChangedDefaults.refusals(declared, state).forEach(rule -> contradictions.add(name.value(), "", rule));
             steps.addAll(steps(declared.spec(), state, running, now));
             ChangedDefaults.planned(declared, state).forEach(what -> steps.add(new PlanStep.TakeDefault(name, what)));

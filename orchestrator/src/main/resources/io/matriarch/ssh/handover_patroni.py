@@ -33,7 +33,21 @@ STAND_IN = ADOPTED / "stand-in"
 SUPERVISORS = ("runsv", "supervisord", "s6-supervise", "supervise", "dumb-init", "tini", "patroni")
 DCS_SECTIONS = ("etcd3", "etcd", "consul", "zookeeper", "exhibitor", "kubernetes", "raft")
 CALLBACKS = ("on_start", "on_stop", "on_restart", "on_reload", "on_role_change")
-LOCAL_ONLY = ("pre_promote", "before_stop", "create_replica_methods", "create_replica_method")
+# By section, the keys that carry over, that only say how to reach or start something, or that have a note of their own. A note names any other.
+KNOWN_KEYS = {
+    "": {"name", "scope", "namespace", "restapi", "postgresql", "tags", "bootstrap", "ctl", "watchdog", "log"}
+    | {"ttl", "loop_wait", "retry_timeout", *DCS_SECTIONS},
+    "postgresql": {"name", "scope", "retry_timeout", "listen", "connect_address", "data_dir", "config_dir", "bin_dir"}
+    | {"authentication", "callbacks", "parameters", "pg_hba", "pg_ident", "pgpass", "database", "use_pg_rewind"}
+    | {"use_unix_socket", "use_unix_socket_repl", "use_slots", "replication", "superuser"},
+    "restapi": {"listen", "connect_address", "auth", "authentication", "certfile", "keyfile", "cafile", "allowlist"}
+    | {"allowlist_include_members", "verify_client"},
+    "replication": {"username", "password", "sslmode", "sslrootcert"},
+}
+# Patroni ignores these in its DCS.
+LOCAL_ONLY = ("connect_address", "proxy_address", "listen", "config_dir", "data_dir", "pgpass", "authentication")
+# Patroni takes any text but an empty one for true.
+FLAGS = ("nofailover", "nosync", "noloadbalance")
 
 
 def words(path: Path) -> "list[str]":
@@ -212,11 +226,39 @@ def etcd_of(config: "Json", dcs: "Dcs") -> "tuple[list[str], Json]":
     return hosts, access
 
 
+def with_dynamic(config: "Json", dynamic: "Json") -> "Json":
+    """The member's configuration with the section postgresql as Patroni merges it."""
+    shared = {key: value for key, value in (dynamic.get("postgresql") or {}).items() if key not in LOCAL_ONLY}
+    return {**config, "postgresql": {**shared, **config["postgresql"]}}
+
+
+def keys_left_behind(config: "Json") -> "list[str]":
+    postgresql, rest = config["postgresql"], config["restapi"]
+    logins = postgresql.get("authentication", {})
+    sections = {"": config, "postgresql": postgresql, "restapi": rest, "replication": logins.get("replication", {})}
+    others = [
+        f"{section}.{key}".lstrip(".")
+        for section, values in sections.items()
+        for key, value in values.items()
+        if value and key not in KNOWN_KEYS[section]
+    ]
+    changed = {
+        "watchdog": uses_watchdog(config.get("watchdog") or {}),
+        "restapi.verify_client": rest.get("verify_client") == "optional",
+        "restapi without authentication": not rest.get("auth"),
+        "restapi.allowlist_include_members": rest.get("allowlist_include_members"),
+        "postgresql.authentication.rewind": logins.get("rewind"),
+        "postgresql.use_slots: false": not postgresql.get("use_slots", True),
+        "postgresql.use_pg_rewind: false": not postgresql.get("use_pg_rewind"),
+    }
+    return others + [key for key, holds in changed.items() if holds]
+
+
 def description(config: "Json", dynamic: "Json", members: "list[str]", problems: "list[str]") -> "Json":
     postgresql = config["postgresql"]
     logins = postgresql.get("authentication", {})
     section = next((name for name in DCS_SECTIONS if name in config), "")
-    replication = logins.get("replication", {})
+    tags = {key: bool(value) if key in FLAGS and value is not None else value for key, value in (config.get("tags") or {}).items()}
     return {
         "name": config["name"],
         "scope": str(config["scope"]),
@@ -230,13 +272,8 @@ def description(config: "Json", dynamic: "Json", members: "list[str]", problems:
         "replicationPassword": str(logins.get("replication", {}).get("password") or "") or None,
         "superuser": logins.get("superuser", {}).get("username", "postgres"),
         "superuserPassword": str(logins.get("superuser", {}).get("password") or "") or None,
-        "tags": json.loads(json.dumps(config.get("tags") or {}, default=str)),
-        "localKeys": [f"postgresql.{key}" for key in LOCAL_ONLY if key in postgresql]
-        + (["citus"] if config.get("citus") else [])
-        + (["watchdog"] if uses_watchdog(config.get("watchdog") or {}) else [])
-        + (["restapi.verify_client"] if config["restapi"].get("verify_client") == "optional" else [])
-        + [f"restapi.{key}" for key in ("ciphers", "http_extra_headers") if key in config["restapi"]]
-        + [f"replication.{key}" for key in ("sslcert", "sslcrl", "channel_binding") if key in replication],
+        "tags": json.loads(json.dumps(tags, default=str)),
+        "localKeys": keys_left_behind(config),
         "dynamic": dynamic,
         "members": members,
         "problems": problems,
@@ -255,6 +292,7 @@ def describe(process: "Json") -> "Json":
         problems.append("Patroni has a failover or switchover pending; wait for it, or run patronictl flush")
     if cluster.config is None:
         sys.exit("Patroni has no configuration in its DCS")
+    config = with_dynamic(config, cluster.config.data)
     found = description(config, cluster.config.data, [member.name for member in cluster.members], problems)
     found["carried"] = carried(config, cluster)
     if found["dcs"].startswith("etcd"):

@@ -42,6 +42,9 @@ remove_other_builds() {
     done
 }
 
+# The orchestrator has found the member on this machine, whichever addresses that had before.
+rm -f "$agent/local-address"
+
 # Two orchestrators may both think that they have to. The agent does not get the lock, or it would hold it while it lives.
 exec 9>"$agent/start.lock"
 if command -v flock >/dev/null; then flock -w 10 9 || { echo "another start of this agent hangs" >&2; exit 1; }; fi

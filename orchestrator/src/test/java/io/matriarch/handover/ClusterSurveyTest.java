@@ -139,6 +139,27 @@ class ClusterSurveyTest {
     }
 
     @Test
+    void aNoteNamesEachGuaranteeOfPatronisThatIsNotKept() {
+        primary.underPatroni("pg-old-1");
+        standby.underPatroni("pg-old-2");
+        var handWritten = spec();
+        assertThat(AdoptionNotes.of(handWritten, survey()))
+                .noneMatch(note -> note.contains("pause") || note.contains("tag") || note.contains("may lose"));
+
+        primary.dynamic.put("pause", true).put("maximum_lag_on_failover", 0).put("failsafe_mode", false);
+        standby.tags.put("nofailover", true).put("sync_priority", 0);
+
+        assertThat(String.join("\n", AdoptionNotes.of(handWritten, survey())))
+                .contains(
+                        "pause does not carry over",
+                        "maximum_lag_on_failover is 0",
+                        "failsafe_mode does not carry over",
+                        "lacks the tag nofailover of pg-old-2",
+                        "lacks the tag nosync of pg-old-2");
+        assertThat(AdoptionNotes.of(spec(), survey())).noneMatch(note -> note.contains("lacks the tag"));
+    }
+
+    @Test
     void membersKeepTheirNamesIfAllHaveOurForm() {
         primary.underPatroni("pg-old-7");
         standby.underPatroni("pg-old-12");

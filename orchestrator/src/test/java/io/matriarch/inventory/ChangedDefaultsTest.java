@@ -264,6 +264,27 @@ final class ChangedDefaultsTest {
         }
     }
 
+    @Test
+    void aServiceThatChecksSyncUnderRemoteApplyNeedsEveryStandby() {
+        var service = "pg_services: [ { name: fresh, port: 5440, dest: postgres, check: %s, selector: '[]' } ], ";
+        var applies = "pg_parameters: { synchronous_commit: remote_apply }";
+        var ofRole = "pg_users: [ { name: app, parameters: { synchronous_commit: remote_apply } } ]";
+        var none = ClusterState.unknown(spec(text("", REPLICA)).name());
+
+        for (var asked : List.of(applies, ofRole)) {
+            assertThat(outcome(none, text(service.formatted("/sync") + asked, REPLICA, REPLICA))
+                            .toString())
+                    .contains("can return old rows", "pg_sync_node_count: 2");
+        }
+        for (var text : List.of(
+                text(service.formatted("/sync") + applies + ", pg_sync_node_count: 2", REPLICA, REPLICA),
+                text(service.formatted("/sync") + applies, REPLICA),
+                text(service.formatted("/quorum") + applies, REPLICA, REPLICA),
+                text(service.formatted("/sync"), REPLICA, REPLICA))) {
+            assertThat(outcome(none, text)).isInstanceOf(ApplyPlan.Outcome.Planned.class);
+        }
+    }
+
     private static ConnectedClients clients(boolean isKnown, int most, List<String> outsiders) {
         return new ConnectedClients(isKnown, most, outsiders, Optional.of(List.of()));
     }

@@ -274,7 +274,16 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Fit fitFor(Upstream leader) {
-        return comparison.with(leader);
+        var fit = comparison.with(leader);
+        try {
+            if (installation.configuredRole() instanceof StartAs.Standby(var configured, var _)
+                    && configured.isAt(leader)) {
+                installation.login().gate(server.settings, gate -> gate.after(fit));
+            }
+            return fit;
+        } catch (IOException e) {
+            return new Fit.Unknown("cannot read the PostgreSQL configuration: " + e.getMessage());
+        }
     }
 
     @Override
@@ -285,6 +294,7 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome startStandby(Upstream leader) {
+        installation.login().gate(server.settings, ReceiverGate::told);
         return start.as(new StartAs.Standby(leader));
     }
 
@@ -303,6 +313,7 @@ public final class LocalPostgres implements PostgresServer {
             observer.log().skipToEnd();
             installation.configure(server.settings, new StartAs.Standby(leader, true));
             postmaster.signal(Signal.HUP);
+            installation.login().gate(server.settings, ReceiverGate::told);
             if (leader.catchUp() == CatchUp.UNBLOCK_REPLAY) {
                 new ReplayBlockers(server.working, waiting)
                         .clear("commits on " + leader.instance() + " wait for this standby");

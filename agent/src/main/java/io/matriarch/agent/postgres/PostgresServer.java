@@ -243,6 +243,11 @@ public interface PostgresServer extends AutoCloseable {
             this(instance, address, port, epoch, false);
         }
 
+        /** Whether both have the same address and port. */
+        public boolean isAt(Upstream other) {
+            return address.equals(other.address) && port == other.port;
+        }
+
         /** The same, from which nothing is streamed while it is a standby. */
         public Upstream asPrimary() {
             return new Upstream(instance, address, port, epoch, true, catchUp);
@@ -380,8 +385,17 @@ public interface PostgresServer extends AutoCloseable {
         /** Another system identifier: never touch it. */
         record Foreign(SystemIdentifier theirs) implements Fit {}
 
-        /** The leader did not answer. */
-        record Unknown(String why) implements Fit {}
+        /**
+         * The comparison has failed.
+         *
+         * @param isRefused whether the upstream answers, but does not let the replication role ask
+         */
+        record Unknown(String why, boolean isRefused) implements Fit {
+
+            public Unknown(String why) {
+                this(why, false);
+            }
+        }
 
         /**
          * The leader answers, and where the WAL here ends is not known: the server accepts no connections, or it is stopped and its WAL

@@ -93,7 +93,7 @@ final class Rejoining {
             case Fit.WalRemoved(var why) -> new Outcome.Failed(why);
             case Fit.Foreign(var theirs) ->
                 new Outcome.Failed(leader.instance() + " has a different system identifier: " + theirs);
-            case Fit.Unknown(var why) -> new Outcome.TimedOut(why);
+            case Fit.Unknown(var why, var _) -> new Outcome.TimedOut(why);
             case Fit.Untold _ -> {
                 // Any part of it may be missing on the leader.
                 var kept = keepTail(Lsn.ZERO, inspection.control().timeline(), false);

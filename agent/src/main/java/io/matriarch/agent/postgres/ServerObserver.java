@@ -127,6 +127,8 @@ final class ServerObserver implements AutoCloseable {
     }
 
     private PostgresReport completed(PostgresReport said, Duration patience) {
+        // With hands off nothing is compared, and after a release nobody would open the gate.
+        server.installation.login().gate(server.settings, gate -> server.handsOff ? gate.told() : gate.after(said));
         if (server.handsOff) {
             restoreSynchronousStandbys();
         } else {

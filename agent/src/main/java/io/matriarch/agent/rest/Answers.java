@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 final class Answers {
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    private static final Pattern SIZE = Pattern.compile("([0-9]{1,18})\\s*(B|kB|MB|GB|TB)?");
+    private static final Pattern SIZE = Pattern.compile("([0-9]{1,18}(?:\\.[0-9]{1,18})?)\\s*(B|kB|MB|GB|TB)?");
 
     private static final DateTimeFormatter TIMESTAMP = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSxxx");
 
@@ -96,9 +96,12 @@ final class Answers {
             case "/replica" -> replica && !standbyLeader;
             case "/async", "/asynchronous" -> replica && !standbyLeader && !seen.isSynchronous(inquiry);
             case "/read-only" -> (leader && tagged) || replica;
-            case "/read-only-sync", "/read-only-synchronous", "/read-only-quorum" ->
+            case "/read-only-sync", "/read-only-synchronous" ->
+                ((leader || standbyLeader) && tagged) || (replica && seen.passesSync(inquiry));
+            case "/read-only-quorum" ->
                 ((leader || standbyLeader) && tagged) || (replica && seen.isSynchronous(inquiry));
-            case "/sync", "/synchronous", "/quorum" -> replica && seen.isSynchronous(inquiry);
+            case "/sync", "/synchronous" -> replica && seen.passesSync(inquiry);
+            case "/quorum" -> replica && seen.isSynchronous(inquiry);
             case "/health" -> tagged && seen.isRunning();
             default -> false;
         };

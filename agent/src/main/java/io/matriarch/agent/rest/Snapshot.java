@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.sync.SynchronousReads;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.time.Duration;
 import java.time.Instant;
@@ -85,6 +86,16 @@ public record Snapshot(
                 && leader.flatMap(id -> Member.of(id, config.members()))
                         .map(Member::address)
                         .equals(server().upstream().flatMap(PostgresReport.Upstream::address));
+    }
+
+    /** Under remote_apply, a standby that has just become synchronous may not have replayed the earlier commits. */
+    boolean passesSync(Inquiry inquiry) {
+        return isSynchronous(inquiry)
+                && (!SynchronousReads.arePromised(config.settings())
+                        || inquiry.synchronous()
+                                .filter(record -> record.inForce().stream()
+                                        .allMatch(set -> set.standbys().contains(config.instance())))
+                                .isPresent());
     }
 
     /** Whether a leader counts what {@code member} acknowledges: by the key {@code sync}, or else by its tags. */

@@ -460,6 +460,12 @@ public final class SidecarKeeper implements AutoCloseable {
         return names;
     }
 
+    /** Stops all sidecars, whatever the instance is assigned. */
+    public synchronized void retire() {
+        situation.ifPresent(last -> consider(new Situation(
+                last.config(), last.leader(), false, Optional.empty(), true, Optional.empty(), Optional.empty())));
+    }
+
     /** Ends the keeping. What runs goes on for the next agent, unless the instance rests: then all of it is stopped first. */
     @Override
     public void close() {

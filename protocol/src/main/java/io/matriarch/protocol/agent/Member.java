@@ -18,6 +18,7 @@ import java.util.Optional;
  * One instance of the cluster as its peers have to know it: for slots, for pg_hba.conf, to connect, to balance.
  *
  * @param declared what it was declared to be, which says nothing of who leads
+ * @param incarnation how many members of its name were removed before it; absent for none
  */
 public record Member(
         InstanceId instance,
@@ -25,12 +26,13 @@ public record Member(
         Optional<DeclaredRole> declared,
         Optional<InstanceTags> tags,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MemberStatus> status,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> rebootsSoon) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> rebootsSoon,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> incarnation) {
 
     /** One that is in service. */
     public Member(
             InstanceId instance, NodeAddress address, Optional<DeclaredRole> declared, Optional<InstanceTags> tags) {
-        this(instance, address, declared, tags, Optional.empty(), Optional.empty());
+        this(instance, address, declared, tags, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** A member of whom nothing is known but where it is. */
@@ -84,7 +86,19 @@ public record Member(
 
     public Member with(Optional<MemberStatus> other, boolean reboots) {
         return new Member(
-                instance, address, declared, tags, other, Optional.of(true).filter(_ -> reboots));
+                instance, address, declared, tags, other, Optional.of(true).filter(_ -> reboots), incarnation);
+    }
+
+    /** The same in that incarnation. */
+    public Member in(long number) {
+        return new Member(
+                instance,
+                address,
+                declared,
+                tags,
+                status,
+                rebootsSoon,
+                Optional.of(number).filter(_ -> number > 0));
     }
 
     /** Of the instance that has this configuration. */

@@ -427,6 +427,11 @@ public record ClusterState(
         return Optional.ofNullable(instances.get(id));
     }
 
+    /** Of the present or next member of that name. It rises with each removal. */
+    public long incarnation(InstanceId id) {
+        return incarnations.map(all -> all.get(id)).orElse(0L);
+    }
+
     /** The scheduled operations, the earliest first. */
     public List<Schedule> scheduled() {
         return schedules.orElse(List.of());

@@ -96,6 +96,7 @@ import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.Schedule;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -110,7 +111,11 @@ final class Evolution {
             case ClusterRegistered e -> onRegistered(state, e);
             case ClusterReconfigured e -> onReconfigured(state, e);
             case InstanceAdded e -> onInstanceAdded(state, e);
-            case InstanceRemoved e -> state.but().drop(e.instance()).build();
+            case InstanceRemoved e ->
+                state.but()
+                        .retire(e.retires(), List.of(e.instance()))
+                        .drop(e.instance())
+                        .build();
             case InstanceRedeclared e ->
                 state.but()
                         .with(e.instance().id(), instance -> instance.redeclared(e.instance()))
@@ -280,13 +285,17 @@ final class Evolution {
             case HandoverProgressed e -> Handover.onProgressed(state, e);
             case HandoverEnded e -> Handover.onEnded(state);
             case ClusterRemovalStarted e -> onRemovalStarted(state, e);
-            case ClusterRemoved e -> state.but().lifecycle(Lifecycle.REMOVED).build();
+            case ClusterRemoved e ->
+                state.but()
+                        .retire(e.retires(), state.instances().keySet())
+                        .lifecycle(Lifecycle.REMOVED)
+                        .build();
             case JournalOutdated e -> Adoption.onOutdated(state);
             case ClusterAdopted e -> Adoption.onAdopted(state, e);
         };
     }
 
-    /** A name may be registered anew after its cluster was removed: the epoch goes on, all else starts afresh. */
+    /** A name may be registered anew after its cluster was removed: the epoch and the incarnations go on, all else starts afresh. */
     private static ClusterState onRegistered(ClusterState state, ClusterRegistered e) {
         return ClusterState.unknown(state.name())
                 .but()
@@ -294,6 +303,7 @@ final class Evolution {
                 .settings(e.settings())
                 .upstream(e.settings().inside().upstream())
                 .epoch(state.epoch())
+                .incarnations(state.incarnations())
                 .adoption(Adoption.keptFrom(state))
                 .former(state.removal()
                         .filter(Removal::deleteData)

@@ -16,6 +16,7 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Schedule;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -105,6 +106,19 @@ final class StateBuilder {
                         old.timeline().equals(finding.timeline()) && !old.slot().equals(finding.slot()));
         consumers = Optional.of(Stream.concat(others, Stream.of(finding)).toList());
         return this;
+    }
+
+    StateBuilder incarnations(Optional<SortedMap<InstanceId, Long>> next) {
+        incarnations = next;
+        return this;
+    }
+
+    StateBuilder retire(Optional<Boolean> retires, Collection<InstanceId> names) {
+        var next = new TreeMap<>(incarnations.orElseGet(TreeMap::new));
+        names.stream()
+                .filter(name -> retires.orElse(false) && instances.containsKey(name))
+                .forEach(name -> next.merge(name, 1L, Long::sum));
+        return incarnations(next.isEmpty() ? Optional.empty() : Optional.of(next));
     }
 
     StateBuilder lifecycle(Lifecycle next) {

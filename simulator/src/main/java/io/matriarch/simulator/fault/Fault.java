@@ -109,6 +109,9 @@ public sealed interface Fault {
     /** A snapshot of all its files is taken, the agent's too. At the end the host restarts from that snapshot. Lasts. */
     record OlderCopy(Target target) implements OnStorage {}
 
+    /** A copy of the host's files boots on another machine, under another address, and runs until the fault ends. */
+    record CopyBoots(Target target) implements OnNodes {}
+
     /** {@code kill -9} of the agent; PostgreSQL lives. */
     record AgentKilled(Target target) implements OnNodes {}
 

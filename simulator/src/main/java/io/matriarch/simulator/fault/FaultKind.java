@@ -179,7 +179,8 @@ public enum FaultKind {
             Fault.ReplicationSlow.class,
             5,
             35,
-            draw -> new Fault.ReplicationSlow(draw.standby(), draw.between(0.2, 10)));
+            draw -> new Fault.ReplicationSlow(draw.standby(), draw.between(0.2, 10))),
+    COPY_BOOTS(FaultArea.NODE, Fault.CopyBoots.class, 5, 40, draw -> new Fault.CopyBoots(draw.target()));
 
     private static final Map<String, FaultKind> BY_WORD =
             Arrays.stream(values()).collect(Collectors.toMap(FaultKind::word, Function.identity()));

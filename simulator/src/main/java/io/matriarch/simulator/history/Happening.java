@@ -139,6 +139,9 @@ public sealed interface Happening {
 
     record AgentStarted(InstanceId instance) implements Happening {}
 
+    /** An agent on a copy of that instance's machine has begun to act in its name. */
+    record CopyActed(InstanceId instance) implements Happening {}
+
     record AgentEnded(InstanceId instance, String why) implements Happening {
         /** Its state and its watchdog process are gone too, and PostgreSQL is no longer its own. */
         public static final String RELEASED = "released";

@@ -43,6 +43,7 @@ import io.matriarch.simulator.invariant.internal.lease.NoStaleCommandTakesEffect
 import io.matriarch.simulator.invariant.internal.lease.NoWriteOnAnOldTimeline;
 import io.matriarch.simulator.invariant.internal.lease.NobodyIsChosenWithoutEtcd;
 import io.matriarch.simulator.invariant.internal.lease.OnePrimaryAtATime;
+import io.matriarch.simulator.invariant.internal.lease.OnlyMembersAct;
 import io.matriarch.simulator.invariant.internal.lease.PledgeBeforeAnswer;
 import io.matriarch.simulator.invariant.internal.lease.PostmastersOutliveOurFaults;
 import io.matriarch.simulator.invariant.internal.lease.RestartsAreAffirmed;
@@ -230,6 +231,7 @@ public final class Checkers implements History.Listener {
                 new PromotionsShareNoTimeline(verdicts),
                 new AgentsAreNeverMissing(scene, verdicts),
                 new KillsHaveCauses(scene, verdicts),
+                new OnlyMembersAct(scene, verdicts),
                 new FreezesEnd(scene, verdicts, bounds.rto()),
                 new IsolatedPrimariesFreeze(scene, vouches.waivers(), verdicts, bounds.rto()),
                 new PostmastersOutliveOurFaults(scene, verdicts, bounds.rto()),

@@ -41,7 +41,8 @@ public enum Invariant {
     ISOLATED_PRIMARIES_FREEZE(
             24,
             "with a failover delay of 2 s or more an isolated primary is frozen before it is replaced, and no other is frozen early",
-            Kind.SAFETY);
+            Kind.SAFETY),
+    ONLY_MEMBERS_ACT(25, "no copy of a member's machine, and no removed host, acts in a member's name", Kind.SAFETY);
 
     /** Which exit code a violation leads to. */
     public enum Kind {

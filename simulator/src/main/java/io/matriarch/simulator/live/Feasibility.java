@@ -46,7 +46,7 @@ public final class Feasibility {
     public static Optional<String> obstacle(FaultKind kind) {
         return switch (kind) {
             case POWER_LOST -> Optional.of("unsynced writes stay in this machine's page cache");
-            case DATA_LOST, VOLUME_SWAPPED, WAL_DAMAGED, WAL_MISSING, WAL_EMPTIED, OLDER_COPY ->
+            case COPY_BOOTS, DATA_LOST, VOLUME_SWAPPED, WAL_DAMAGED, WAL_MISSING, WAL_EMPTIED, OLDER_COPY ->
                 Optional.of("a host has a single disk, which also holds the agent's state");
             case COMMAND, STEP_FAILS -> Optional.of("a live run draws its own operations; use --profile operations");
             case REWIND_FAILS -> Optional.of("failures cannot be injected into the real pg_rewind");

@@ -154,6 +154,7 @@ final class LiveInjection {
                     Fault.ReplicationSlow _,
                     Fault.PowerLost _,
                     Fault.DataLost _,
+                    Fault.CopyBoots _,
                     Fault.OnStorage _,
                     Fault.VolumeSwapped _,
                     Fault.RewindFails _,

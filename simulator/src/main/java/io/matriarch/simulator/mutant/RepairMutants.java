@@ -200,6 +200,24 @@ final class RepairMutants {
                         Invariant.NO_FLAPPING,
                         alwaysReturn("protocol.cluster.Suspicion#restartOrdered", FALSE)),
                 repair(
+                        "copy-acts-as-the-member",
+                        "an agent starts on a machine that lacks the member's address",
+                        kept("copy-of-the-primary-boots"),
+                        Invariant.ONLY_MEMBERS_ACT,
+                        alwaysReturn("agent.identity.Identity#lacksAddress", EMPTY)),
+                repair(
+                        "removed-host-starts",
+                        "an agent ignores its removal in etcd",
+                        kept("removed-host-returns"),
+                        Invariant.ONLY_MEMBERS_ACT,
+                        alwaysReturn("agent.identity.Identity#removalIn", EMPTY)),
+                repair(
+                        "receiver-reconnects-unchecked",
+                        "a member of a standby cluster reconnects without a comparison",
+                        kept("reinit-of-a-standby-leader"),
+                        Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
+                        alwaysReturn("agent.postgres.ReceiverGate#isOpen", TRUE)),
+                repair(
                         "removed-and-runs-on",
                         "an instance counts as removed before its server has stopped",
                         drawn("calm"),

@@ -120,6 +120,7 @@ final class Scope {
                     Fault.AgentFrozen _,
                     Fault.AgentBroken _,
                     Fault.DeadmanKilled _,
+                    Fault.CopyBoots _,
                     Fault.MachineStalled _,
                     Fault.ClockRate _,
                     Fault.ClockStepped _,

@@ -84,6 +84,7 @@ public enum UsualOutage {
                     AGENT_KILLED,
                     AGENT_FROZEN,
                     DEADMAN_KILLED,
+                    COPY_BOOTS,
                     CLOCK_RATE,
                     CLOCK_STEPPED,
                     CUT_FROM_ETCD,

@@ -103,6 +103,7 @@ public final class Story implements History.Listener {
                         "lets PostgreSQL accept writes for %d ms past its write deadline".formatted(by.toMillis()));
             case Happening.WritesUnguarded(var who) ->
                 say(at, who, "is about to accept writes without a watchdog process");
+            case Happening.CopyActed(var who) -> say(at, who, "a copy of its machine starts an agent");
             case Happening.AgentRestless(var who, var steps) ->
                 say(at, who, "the agent is busy-looping: %d steps in one second".formatted(steps));
             case Happening.KillOrdered(var who, var by) ->

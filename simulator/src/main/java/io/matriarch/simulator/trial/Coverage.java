@@ -70,6 +70,7 @@ public final class Coverage implements History.Listener {
                     Happening.DeadlineUnproven _,
                     Happening.WritesUnguarded _,
                     Happening.AgentRestless _,
+                    Happening.CopyActed _,
                     Happening.AgentEnded _,
                     Happening.DeadmanKilled _,
                     Happening.KeyTaken _,

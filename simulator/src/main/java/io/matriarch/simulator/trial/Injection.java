@@ -291,6 +291,7 @@ final class Injection {
                 yield boot;
             }
             case Fault.OlderCopy _ -> node.snapshot();
+            case Fault.CopyBoots _ -> world.bootCopyOf(node);
             case Fault.AgentKilled _ -> once(node::killAgent);
             case Fault.AgentBroken _ -> toggle("no agents " + node.place(), node::breakAgents);
             case Fault.LoginsBroken(var _, var hang) ->

@@ -12,6 +12,7 @@ import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.Interior;
+import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.history.Bounds;
 import io.matriarch.simulator.history.Happening;
@@ -41,6 +42,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Everything that one trial consists of: hosts with their servers and agents, etcd, orchestrators, clients. */
@@ -77,6 +79,7 @@ final class World {
     private final TreeMap<Integer, VirtualCaller> callers = new TreeMap<>();
     private final TreeMap<Integer, VirtualHandover> handovers = new TreeMap<>();
     private final Peers elsewhere;
+    private final Function<Node, Node> copies;
     private final IssuedConfigs issued;
     private ClusterState state;
     private int replayed;
@@ -145,6 +148,7 @@ final class World {
             nodes.put(instance.id(), node);
             byAddress.put(instance.address(), node);
         }
+        copies = original -> spareMachine(original, chance, calibration);
         patroni = new VirtualPatroni(time, network, etcd, spec, nodes);
         orchestrators = new Orchestrators(
                 runtime,
@@ -374,5 +378,26 @@ final class World {
             state = state.evolve(journal.get(replayed).event());
         }
         return state;
+    }
+
+    /** Returns what turns the copy off. */
+    Runnable bootCopyOf(Node original) {
+        var copy = copies.apply(original);
+        original.bootAs(copy);
+        return () -> copy.crash(true);
+    }
+
+    /** Nothing connects to it, and the checkers hear only that it has acted. */
+    private Node spareMachine(Node original, Chance chance, Calibration calibration) {
+        var id = original.instance();
+        var own = new History(time, History.Precision.MOMENTS);
+        own.listen((_, happening) -> {
+            if (happening instanceof Happening.AgentStarted) {
+                history.note(new Happening.CopyActed(id));
+            }
+        });
+        var postgres =
+                new VirtualPostgres(id, original.address(), time, chance, calibration, network, this::postgresAt, own);
+        return new Node(id, original.address(), time, chance, calibration, network, postgres, etcd, this::nodeAt, own);
     }
 }

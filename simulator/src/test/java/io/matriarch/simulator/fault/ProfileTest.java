@@ -44,6 +44,7 @@ class ProfileTest {
             FaultKind.WAL_MISSING,
             FaultKind.WAL_EMPTIED,
             FaultKind.OLDER_COPY,
+            FaultKind.COPY_BOOTS,
             FaultKind.CLUSTER_PROMOTED,
             FaultKind.UPSTREAM_CUT_OFF,
             FaultKind.UPSTREAM_CRASHED,

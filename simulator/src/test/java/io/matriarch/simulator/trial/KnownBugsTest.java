@@ -70,15 +70,8 @@ class KnownBugsTest {
             case "promoted-site-loses-its-primary" ->
                 assertThat(run.result().violations())
                         .anySatisfy(found -> assertThat(found.toString()).contains("site-switch/promoting"));
-            case "reinit-of-a-standby-leader" -> assertExemption(run, "reconnected by itself to another timeline");
             default -> throw new AssertionError("add a case that checks the bug of " + name);
         }
-    }
-
-    private static void assertExemption(PlanRun run, String reason) {
-        assertThat(run.result().coverage().keySet())
-                .anySatisfy(counted ->
-                        assertThat(counted).startsWith(TrialResult.EXCUSED).contains(reason));
     }
 
     static List<String> plans() throws IOException {

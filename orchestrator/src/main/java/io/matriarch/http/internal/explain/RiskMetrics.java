@@ -147,7 +147,7 @@ public final class RiskMetrics {
             // The exporter's figures have alerts of their own.
             case "wraparound" -> "";
             // It follows from the inventory alone.
-            case "pools-exceed-connections" -> "";
+            case "pools-exceed-connections", "stale-reads" -> "";
             case "condition", "clock-differs", "access-rule-bypassed" -> "condition";
             case "backup-old",
                     "no-backup",

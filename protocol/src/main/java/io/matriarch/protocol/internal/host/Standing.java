@@ -20,6 +20,7 @@ public record Standing(ClusterState state, InstanceState member) {
     public static List<Member> members(ClusterState state) {
         return state.instances().values().stream()
                 .map(member -> Member.of(member.spec())
+                        .in(state.incarnation(member.id()))
                         .with(
                                 new Standing(state, member).status(),
                                 member.hostOrNone()

@@ -2,7 +2,10 @@ package io.matriarch.simulator.world.node;
 
 import io.matriarch.agent.AgentState;
 import io.matriarch.agent.Pledge;
+import io.matriarch.agent.identity.Identity;
+import io.matriarch.lease.LeaseStep;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.host.Software;
@@ -34,6 +37,7 @@ public final class Node {
 
     private static final long LONGEST_UPTIME_NANOS = Duration.ofDays(400).toNanos();
 
+    private static final Duration BETWEEN_IDENTITY_CHECKS = Duration.ofSeconds(5);
     private static final Duration RESTART_AFTER = Duration.ofMillis(500);
 
     private final Host host;
@@ -48,6 +52,8 @@ public final class Node {
     private boolean underSystemd;
     private boolean oldAgent;
     private boolean up = true;
+    private boolean hadAddress;
+    private boolean hasAddress = true;
     private boolean home;
     private boolean withoutAgents;
     private Logins logins = Logins.WORK;
@@ -158,6 +164,15 @@ public final class Node {
         boot();
     }
 
+    /** Boots {@code copy}, a new machine without this one's address, from the files of this one's agent. */
+    public void bootAs(Node copy) {
+        copy.host.pledges().restore(host.pledges().onDisk());
+        copy.hadAddress = hadAddress;
+        copy.hasAddress = false;
+        copy.underSystemd = true;
+        last.ifPresent(before -> copy.startUnattended(before.keptConfig()));
+    }
+
     /** Takes a snapshot of all its files; the result restarts it from them. */
     public Runnable snapshot() {
         var pledge = host.pledges().onDisk();
@@ -203,6 +218,39 @@ public final class Node {
         process().ifPresent(running -> running.mayDecide(underSystemd && !on));
     }
 
+    /** As {@code AgentMain} does before anything else. The answer of etcd takes no time here. */
+    private void startUnattended(AgentConfig config) {
+        var identity = new Identity(config, hadAddress, Optional.of(hasAddress));
+        if (identity.lacksAddress().isEmpty() && (host.postgres().isRunning() || !isRemoved(config))) {
+            startAgent(config);
+        }
+    }
+
+    private boolean isRemoved(AgentConfig config) {
+        var identity = new Identity(config, hadAddress, Optional.of(hasAddress));
+        return identity.question() instanceof LeaseStep.Transact<Optional<ClusterState>> read
+                && read.then().apply(host.etcd().transactNow(host.place(), read.transaction()))
+                        instanceof LeaseStep.Done<Optional<ClusterState>>(var state)
+                && state.flatMap(identity::removalIn).isPresent();
+    }
+
+    /** As {@code IdentityGuard} does while an agent runs. */
+    private void watchIdentity(VirtualAgent running, boolean wasCutOff) {
+        host.clock().after(BETWEEN_IDENTITY_CHECKS.toNanos(), () -> {
+            if (running.hasEnded()) {
+                return;
+            }
+            if (running.isListening()
+                    && !running.isFrozen()
+                    && (wasCutOff || !running.hasOrchestrator())
+                    && isRemoved(running.keptConfig())) {
+                running.endAsRemoved();
+            } else {
+                watchIdentity(running, !host.etcd().answers(host.place()));
+            }
+        });
+    }
+
     private void restartAgentSoon() {
         var boot = boots;
         if (underSystemd) {
@@ -212,7 +260,7 @@ public final class Node {
                         if (isWithoutAgents()) {
                             restartAgentSoon();
                         } else {
-                            startAgent(before.keptConfig());
+                            startUnattended(before.keptConfig());
                         }
                     });
                 }
@@ -361,6 +409,8 @@ public final class Node {
             agentSinceNanos = time.nowNanos();
             agent = Optional.of(started);
             last = agent;
+            hadAddress |= hasAddress;
+            watchIdentity(started, false);
             started.onFailure(this::restartAgentSoon);
             started.mayDecide(underSystemd && !oldAgent);
             return started;

@@ -201,6 +201,17 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
         return frozen;
     }
 
+    boolean hasOrchestrator() {
+        return channels.stream().anyMatch(channel -> channel.open);
+    }
+
+    /** It has found that its instance was removed. */
+    void endAsRemoved() {
+        onFailure(() -> {});
+        kill("retired");
+        host.postgres().killPostmaster();
+    }
+
     boolean hasEnded() {
         return ended;
     }

@@ -118,7 +118,7 @@ final class Copies {
                         case Fit.Foreign(var theirs) ->
                             ended.accept(AgentSide.failed(
                                     leader.instance() + " has a different system identifier: " + theirs));
-                        case Fit.Unknown(var why) -> ended.accept(AgentSide.timedOut(why));
+                        case Fit.Unknown(var why, var _) -> ended.accept(AgentSide.timedOut(why));
                         case Fit.Untold _ ->
                             ended.accept(AgentSide.failed("cannot determine the end of the local WAL"));
                         case Fit.Ahead _ ->

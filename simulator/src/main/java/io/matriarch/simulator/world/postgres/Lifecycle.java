@@ -69,6 +69,7 @@ final class Lifecycle {
     }
 
     void startStandby(Upstream leader, ServerSettings settings, Consumer<WorkResult> done) {
+        server.receiver.gate(gate -> gate.in(settings.cluster()).told());
         start(Role.STANDBY, leader, settings, done);
     }
 
@@ -140,6 +141,7 @@ final class Lifecycle {
             server.configure(Parameters.of(settings));
             data.dropUnusedPlaceholders();
             toldToFollow(leader);
+            server.receiver.gate(gate -> gate.in(settings.cluster()).told());
             if (server.isRunning()) {
                 server.receiver.follow(leader);
             }
@@ -180,6 +182,7 @@ final class Lifecycle {
 
     void reconfigure(ServerSettings settings, Consumer<WorkResult> done) {
         agent.after(FILE_NANOS, () -> {
+            server.receiver.gate(gate -> gate.in(settings.cluster()));
             agent.contents.configured(settings);
             server.configure(Parameters.of(settings));
             done.accept(AgentSide.done());

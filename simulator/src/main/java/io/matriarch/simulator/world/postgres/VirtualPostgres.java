@@ -113,7 +113,12 @@ public final class VirtualPostgres {
                 afterReading(() -> done.accept(new WorkResult.Inspected(disk.inspect(server.isRunning()))));
             case ServerWork.FindEndOfWal() -> findEndOfWal(done);
             case ServerWork.CheckFit(var leader) ->
-                questions.fit(leader, fit -> done.accept(new WorkResult.Fitted(fit)));
+                questions.fit(leader, fit -> {
+                    if (server.receiver.upstream().filter(leader::isAt).isPresent()) {
+                        server.receiver.gate(gate -> gate.after(fit));
+                    }
+                    done.accept(new WorkResult.Fitted(fit));
+                });
             case ServerWork.OnStorage check -> new WalChecks(agent, questions).perform(check, done);
             case ServerWork.Initialize() -> lifecycle.initialize(done);
             case ServerWork.StartPrimary() -> lifecycle.startPrimary(settings, done);
@@ -209,7 +214,10 @@ public final class VirtualPostgres {
      */
     public void look(long takesNanos, long spentNanos, Consumer<PostgresReport> done) {
         if (machine.isUp()) {
-            sight.look(takesNanos, spentNanos, done);
+            sight.look(takesNanos, spentNanos, report -> {
+                server.receiver.gate(gate -> gate.after(report));
+                done.accept(report);
+            });
         }
     }
 

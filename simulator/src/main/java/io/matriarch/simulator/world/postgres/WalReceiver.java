@@ -1,12 +1,14 @@
 package io.matriarch.simulator.world.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.ReceiverGate;
 import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.world.postgres.Slots.Slot;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The side of a standby that fetches WAL: it connects to the upstream it is told, over and over until it can stream. */
@@ -24,6 +26,7 @@ final class WalReceiver {
     private @Nullable Upstream upstream;
     private @Nullable WalStream stream;
     private boolean wanted;
+    private ReceiverGate gate = ReceiverGate.OPEN;
     private @Nullable WalStream hung;
     private long flushDelayNanos;
     private boolean broken;
@@ -68,6 +71,11 @@ final class WalReceiver {
                 connect();
             });
         }
+    }
+
+    /** Its agent gives or takes its password. */
+    void gate(UnaryOperator<ReceiverGate> change) {
+        gate = change.apply(gate);
     }
 
     Optional<Upstream> upstream() {
@@ -200,6 +208,11 @@ final class WalReceiver {
         }
         if (broken || loops()) {
             obstacle = "broken";
+            retry();
+            return;
+        }
+        if (!gate.isOpen()) {
+            obstacle = "no password supplied";
             retry();
             return;
         }

@@ -60,7 +60,7 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
             case Fit.Ahead(var there, var _) -> after(there, false);
             case Fit.Foreign(var system) ->
                 new WalStorage.Discard.Unknown("the upstream has a different system identifier: " + system);
-            case Fit.Unknown(var why) -> new WalStorage.Discard.Unknown(why);
+            case Fit.Unknown(var why, var _) -> new WalStorage.Discard.Unknown(why);
             case Fit.Untold _ -> new WalStorage.Discard.Unknown("the end of the local WAL is unknown");
         };
     }

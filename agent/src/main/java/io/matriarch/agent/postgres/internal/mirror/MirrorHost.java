@@ -11,6 +11,7 @@ import io.matriarch.agent.postgres.internal.backup.StanzaOwnership;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
+import io.matriarch.agent.postgres.internal.server.ReplicationLogin;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -73,7 +74,11 @@ public record MirrorHost(
                         member.address(),
                         settings.cluster().port());
                 var connection = Configuration.connection(
-                        settings, home.secrets().resolve("pgpass"), isAdopted, server, "matriarch-mirror");
+                        settings,
+                        ReplicationLogin.ofPrograms(home.secrets().resolve("pgpass")),
+                        isAdopted,
+                        server,
+                        "matriarch-mirror");
                 peers.add(new Peer(
                         member.instance(),
                         List.of(programs.of("psql").toString(), "--dbname=dbname=postgres " + connection),

@@ -29,6 +29,7 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -37,6 +38,9 @@ import org.slf4j.LoggerFactory;
 
 /** Whether the data here could stream from a leader: its past beside ours, and the WAL itself where both still have it. */
 public final class Comparison {
+
+    /** SQLSTATEs: no rule in pg_hba.conf, no privilege, no such database, a closed database. */
+    private static final List<String> REFUSALS = List.of("28000", "42501", "3D000", "55000");
 
     private static final Logger LOG = LoggerFactory.getLogger(Comparison.class);
 
@@ -101,7 +105,10 @@ public final class Comparison {
             var ours = report.flatMap(this::ownPast);
             var theirs = report.isEmpty() ? history.pastPatiently() : history.past();
             if (!(theirs instanceof Sql.Answer.Value<Fitness.Past>(var past))) {
-                return new Fit.Unknown(leader.instance() + ": " + theirs.problem());
+                return new Fit.Unknown(
+                        leader.instance() + ": " + theirs.problem(),
+                        theirs instanceof Sql.Answer.Rejected<Fitness.Past>(var state, var _)
+                                && REFUSALS.contains(state));
             }
             if (report.isEmpty() && wal.isStopped()) {
                 return whenStopped(leader, past, history);

@@ -534,11 +534,16 @@ public record Configuration(
     }
 
     /**
-     * How the replication role connects to another member to copy it; the password is in {@link #passwordFile}. Under a name whose
+     * How the replication role connects to another member to copy it; the password is in a file. Under a name whose
      * acknowledgements nobody counts.
      */
     public String connectionTo(Upstream upstream) {
-        return connection(upstream, settings.instance().value());
+        return connection(
+                settings,
+                ReplicationLogin.ofPrograms(passwordFile),
+                inherited.isPresent(),
+                upstream,
+                settings.instance().value());
     }
 
     private String connection(Upstream upstream, String name) {

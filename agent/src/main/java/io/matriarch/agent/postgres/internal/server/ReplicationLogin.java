@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.server;
 
+import io.matriarch.agent.postgres.ReceiverGate;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.agent.PasswordChange;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,12 @@ public final class ReplicationLogin {
     private final Path file;
     private final ServerFiles files;
 
+    /** Guarded by this. */
+    private ReceiverGate gate;
+
+    /** Guarded by this. */
+    private boolean isDetached;
+
     /** Guarded by this: the current password, then the others. */
     private List<Secret> candidates = List.of();
 
@@ -35,6 +43,23 @@ public final class ReplicationLogin {
     public ReplicationLogin(Path file, ServerFiles files) {
         this.file = file;
         this.files = files;
+        // An earlier agent has left it so.
+        isDetached = Files.exists(file) && file.toFile().length() == 0;
+        gate = new ReceiverGate(false, !isDetached);
+    }
+
+    /** The same password for pg_basebackup, pg_rewind and pg_receivewal, whatever the WAL receiver may do. */
+    public static Path ofPrograms(Path file) {
+        return file.resolveSibling(file.getFileName() + "-programs");
+    }
+
+    /** Changes whether the WAL receiver may log in. */
+    public synchronized void gate(ServerSettings settings, UnaryOperator<ReceiverGate> change) {
+        var before = gate;
+        gate = change.apply(gate.in(settings.cluster()));
+        if (gate.isOpen() != before.isOpen()) {
+            rewrite(settings);
+        }
     }
 
     /** The current one, until an upstream rejects it. */
@@ -57,14 +82,29 @@ public final class ReplicationLogin {
     }
 
     public synchronized void writeFile(ServerSettings settings) throws IOException {
-        files.configure(
-                file,
-                Configuration.passwordFileText(settings.cluster().inside().replicationRole(), password(settings)));
+        isDetached = false;
+        write(settings);
     }
 
     /** A WAL receiver that is starting can then log in nowhere. */
     public synchronized void emptyFile() throws IOException {
+        isDetached = true;
         files.configure(file, "");
+    }
+
+    private void write(ServerSettings settings) throws IOException {
+        gate = gate.in(settings.cluster());
+        var text = Configuration.passwordFileText(settings.cluster().inside().replicationRole(), password(settings));
+        files.configure(file, gate.isOpen() && !isDetached ? text : "");
+        files.configure(ofPrograms(file), text);
+    }
+
+    private void rewrite(ServerSettings settings) {
+        try {
+            write(settings);
+        } catch (IOException failed) {
+            LOG.warn("cannot write {}: {}", file, failed.getMessage());
+        }
     }
 
     /** Asks with each known password in turn, while the answer is that it is wrong. {@code question} logs in with {@link #password}. */
@@ -86,16 +126,9 @@ public final class ReplicationLogin {
         return answer instanceof Sql.Answer.Rejected<?>(var state, var _) && state.equals(INVALID_PASSWORD);
     }
 
-    /** Leaves an empty file empty: a detached standby must stay so. */
     private synchronized void choose(ServerSettings settings, IntUnaryOperator next) {
         password(settings);
         chosen = next.applyAsInt(chosen) % candidates.size();
-        try {
-            if (Files.exists(file) && Files.size(file) > 0) {
-                writeFile(settings);
-            }
-        } catch (IOException failed) {
-            LOG.warn("cannot write {}: {}", file, failed.getMessage());
-        }
+        rewrite(settings);
     }
 }

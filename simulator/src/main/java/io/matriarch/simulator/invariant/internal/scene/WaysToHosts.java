@@ -16,6 +16,7 @@ public final class WaysToHosts {
                     Fault.AgentKilled _,
                     Fault.AgentBroken _,
                     Fault.DeadmanKilled _,
+                    Fault.CopyBoots _,
                     Fault.CutFromEtcd _,
                     Fault.CutFromPeers _,
                     Fault.CutFromClients _,

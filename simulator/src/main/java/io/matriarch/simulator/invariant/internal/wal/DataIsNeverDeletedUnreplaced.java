@@ -5,7 +5,6 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.BecameWritable;
@@ -21,9 +20,7 @@ import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
 import io.matriarch.simulator.invariant.internal.scene.Scene;
 import io.matriarch.simulator.invariant.internal.scene.Verdicts;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -34,18 +31,12 @@ import java.util.TreeSet;
  */
 public final class DataIsNeverDeletedUnreplaced implements Checker {
 
-    private static final String RECONNECTS_UNCHECKED =
-            "a member of a standby cluster reconnected by itself to another timeline of the same number";
-
     private final Scene scene;
     private final Verdicts verdicts;
     private final Set<InstanceId> used = new TreeSet<>();
     private final Set<InstanceId> rewinding = new TreeSet<>();
     /** An order to delete is carried out even if the removal is aborted a moment later. */
     private final Set<InstanceId> ordered = new TreeSet<>();
-
-    /** The members that have not streamed since an operator had their standby leader cloned anew, with that leader. */
-    private final Map<InstanceId, InstanceId> leftBehind = new TreeMap<>();
 
     public DataIsNeverDeletedUnreplaced(Scene scene, Verdicts verdicts) {
         this.scene = scene;
@@ -63,13 +54,9 @@ public final class DataIsNeverDeletedUnreplaced implements Checker {
             }
         } else if (happening instanceof StreamingBegan(var instance, var _, var _)) {
             used.add(instance);
-            leftBehind.remove(instance);
         } else if (happening instanceof DataReplaced(var instance, var how, var keptOld)) {
             var wasOrdered = ordered.remove(instance);
             var lost = used.remove(instance) && !keptOld && !wasOrdered && !isToBeDeleted(instance);
-            if (isReinitOfStandbyLeader(instance)) {
-                used.forEach(member -> leftBehind.put(member, instance));
-            }
             if (hasAnothers(instance, atNanos)) {
                 violated(atNanos, "%s replaces the data directory of another cluster: %s".formatted(instance, how));
             }
@@ -92,9 +79,6 @@ public final class DataIsNeverDeletedUnreplaced implements Checker {
                         "the rewind of %s discards WAL from %s to %s"
                                 .formatted(discarded.instance(), discarded.from(), discarded.to()));
             }
-        } else if (happening instanceof ForksMixed mixed
-                && (mixed.upstream().equals(leftBehind.get(mixed.instance())) || isOfAnIndependentUpstream(mixed))) {
-            verdicts.excused(Invariant.DATA_IS_NEVER_DELETED_UNREPLACED, RECONNECTS_UNCHECKED);
         } else if (happening instanceof ForksMixed(var instance, var upstream, var timeline)) {
             violated(
                     atNanos,
@@ -117,15 +101,6 @@ public final class DataIsNeverDeletedUnreplaced implements Checker {
         }
     }
 
-    private boolean isReinitOfStandbyLeader(InstanceId instance) {
-        return scene.journal()
-                .filter(state -> state.isStandby() && state.isLedBy(instance))
-                .flatMap(state -> state.instance(instance))
-                .flatMap(known -> known.task())
-                .filter(task -> task.kind() == TaskKind.REINIT)
-                .isPresent();
-    }
-
     private boolean hasAnothers(InstanceId instance, long atNanos) {
         return scene.troubles().all().stream()
                 .anyMatch(trouble -> trouble.fault() instanceof Fault.VolumeSwapped
@@ -146,15 +121,5 @@ public final class DataIsNeverDeletedUnreplaced implements Checker {
 
     private void violated(long atNanos, String what) {
         verdicts.violated(Invariant.DATA_IS_NEVER_DELETED_UNREPLACED, atNanos, what);
-    }
-
-    /** The other site of a pair is no such upstream: there Matriarch chooses the numbers. */
-    private boolean isOfAnIndependentUpstream(ForksMixed mixed) {
-        return !mixed.upstream().cluster().equals(mixed.instance().cluster())
-                && scene.journal()
-                        .filter(state -> state.isStandby()
-                                && state.isLedBy(mixed.instance())
-                                && !SitePair.isIn(state.settings()))
-                        .isPresent();
     }
 }
