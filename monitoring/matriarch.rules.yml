@@ -161,6 +161,23 @@ groups:
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
           runbook: "docs/runbook.md#failoverwouldloseslots"
 
+      - alert: SlotAtRisk
+        expr: max by (cls, about) (matriarch_risk_findings{about=~"slot-nearly-lost|slot-retains-wal|slot-holds-vacuum"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A replication slot of {{ $labels.cls }} needs attention: {{ $labels.about }}"
+          description: "Run `matriarch risk {{ $labels.cls }}` for the slot and the cure."
+          runbook: "docs/runbook.md#slotatrisk"
+
+      - alert: ConsumerNeedsResync
+        expr: max by (cls) (matriarch_risk_findings{about=~"slot-lost|consumers"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "A consumer of {{ $labels.cls }} has lost its slot, or may be ahead of the primary"
+          description: "Run `matriarch risk {{ $labels.cls }}` for the slot and the cure."
+          runbook: "docs/runbook.md#consumerneedsresync"
+
       - alert: BackupAtRisk
         expr: max by (cls) (matriarch_risk_findings{about="backup"}) > 0
         for: 30m

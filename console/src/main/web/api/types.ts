@@ -884,6 +884,15 @@ export interface ReplayedClusterState {
   catalog?: ReplayedCatalogState;
   etcdMove?: ReplayedEtcdMove;
   terminations?: ReplayedTermination[];
+  consumers?: ReplayedConsumerFinding[];
+  incarnations?: Record<string, number>;
+}
+
+export interface ReplayedConsumerFinding {
+  slot: string;
+  timeline: number;
+  switchPoint: string;
+  requested?: string;
 }
 
 export type ReplayedDataMismatch = "FILES" | "FORMAT";

@@ -61,6 +61,7 @@ final class MonitoringSystemIT {
 
         overloadThePrimary();
         ageADatabase();
+        loseASlot();
         holdBackTheStandbys();
         failOver();
         monitor.everyPanelHasData(shop);
@@ -193,6 +194,21 @@ final class MonitoringSystemIT {
                 "MultixactWraparoundImminent");
         monitor.finds("pg_db_age > 1.7e9", "ins", MEMBERS);
         execute(shop, 1, "drop database aged with (force)");
+    }
+
+    private void loseASlot() throws InterruptedException {
+        execute(shop, 1, "alter system set max_slot_wal_keep_size = '320MB'");
+        execute(shop, 1, "select from pg_reload_conf(), pg_create_physical_replication_slot('forgotten', true)");
+        lab.await("a slot that is nearly lost", () -> {
+            writeSegments(shop, 1, 1);
+            return shop.sql(1, "select safe_wal_size < 64 << 20 from pg_replication_slots where slot_name = 'forgotten'").equals("t");
+        });
+        monitor.fires(shop, "SlotAtRisk");
+        writeSegments(shop, 1, 6);
+        execute(shop, 1, "checkpoint");
+        monitor.fires(shop, "ConsumerNeedsResync");
+        execute(shop, 1, "alter system reset max_slot_wal_keep_size");
+        execute(shop, 1, "select from pg_reload_conf(), pg_drop_replication_slot('forgotten')");
     }
 
     private void holdBackTheStandbys() throws InterruptedException {

@@ -27,7 +27,6 @@ public final class RiskMetrics {
             "slot-retains-wal",
             "slot-holds-vacuum",
             "consumers",
-            "subscription-behind",
             "backup",
             "zones",
             "archive-gap",
@@ -141,14 +140,14 @@ public final class RiskMetrics {
             case "primary-alone" -> "alone";
             case "default-waiting" -> "defaults";
             case "slots-not-ready" -> "slots";
-            case "slot-lost", "slot-nearly-lost", "slot-retains-wal", "slot-holds-vacuum", "subscription-behind" ->
+            case "slot-lost", "slot-nearly-lost", "slot-retains-wal", "slot-holds-vacuum" ->
                 finding.code();
             case "consumer-ahead", "consumer-stopped", "consumer-unverified" -> "consumers";
             // The exporter's figures have alerts of their own.
             case "wraparound" -> "";
             // It follows from the inventory alone.
             case "pools-exceed-connections", "stale-reads" -> "";
-            case "condition", "clock-differs", "access-rule-bypassed" -> "condition";
+            case "condition", "subscription-behind", "clock-differs", "access-rule-bypassed" -> "condition";
             case "backup-old",
                     "no-backup",
                     "not-archived",
