@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Properties;
 
-/** Debezium's embedded engine. Arguments: the hosts and a directory, in whose file "rows" it notes the key of each row of the table orders. */
+/** Debezium's embedded engine. Arguments: a host and a directory, in whose file "rows" it notes the key of each row of the table orders. */
 final class Consumer {
 
     public static void main(String[] arguments) throws IOException {
@@ -17,7 +17,7 @@ final class Consumer {
         settings.put("offset.flush.interval.ms", "0");
         settings.put("topic.prefix", "lab");
         settings.put("database.hostname", arguments[0]);
-        settings.put("database.targetServerType", "primary");
+        settings.put("database.port", "5436");
         settings.put("database.user", "feed");
         settings.put("database.password", "feed-secret");
         settings.put("database.dbname", "shop");

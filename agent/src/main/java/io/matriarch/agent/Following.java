@@ -33,6 +33,8 @@ final class Following {
     /** Between the checks of a standby that connects only after one has passed. */
     private static final Duration BEFORE_A_CONNECTION = Duration.ofMillis(500);
 
+    private static final int QUICK_CHECKS = 20;
+
     private static final Duration LONGEST_BETWEEN_CHECKS = Duration.ofSeconds(60);
 
     /** A server that accepts no connections and makes no progress for so long is stopped: then its disk says where it stands. */
@@ -359,7 +361,10 @@ final class Following {
         if (turn.duty.side().isEmpty()
                 && (awaitsCheck || turn.isDue(since + SHOULD_STREAM.toNanos()))
                 && RepairProgress.beginCheck(
-                        turn, awaitsCheck ? BEFORE_A_CONNECTION : pauseAfterCheck(turn.repair.checks()))) {
+                        turn,
+                        awaitsCheck
+                                ? pauseBeforeConnecting(turn.repair.checks())
+                                : pauseAfterCheck(turn.repair.checks()))) {
             turn.serve(new ServerWork.CheckFit(leader));
         }
     }
@@ -404,6 +409,10 @@ final class Following {
         } else if (fits) {
             Publishing.pursue(turn);
         }
+    }
+
+    private static Duration pauseBeforeConnecting(int earlierChecks) {
+        return earlierChecks < QUICK_CHECKS ? BEFORE_A_CONNECTION : SHOULD_STREAM;
     }
 
     private static Duration pauseAfterCheck(int earlierChecks) {

@@ -199,7 +199,7 @@ class ExplainCommandsTest {
         given(scene);
         assertThat(api.get("/metrics").response().body())
                 .contains(
-                        "matriarch_risk_findings{about=\"defaults\",cls=\"pg-test\"} 2",
+                        "matriarch_risk_findings{about=\"defaults\",cls=\"pg-test\"} 3",
                         "matriarch_risk_findings{about=\"successor\",cls=\"pg-test\"} 0");
         api.clusters.append(
                 Scene.CLUSTER,

@@ -330,6 +330,8 @@ leave_alone() { # [async]
         rm -f "$place${home##*/}.reserve"
     done
     rm -rf "$data/matriarch.adopted"
+    # In a standby cluster the agent gives the WAL receiver its password only for one connection.
+    [ -s "$home/secrets/pgpass" ] || [ ! -s "$home/secrets/pgpass-programs" ] || cp "$home/secrets/pgpass-programs" "$home/secrets/pgpass" || exit 1
     if [ -e "$adopted/original/start.conf" ]; then
         read_paths
         replace_file "$start_conf" 644 <"$adopted/original/start.conf" || exit 1
@@ -392,7 +394,20 @@ restore_primary() {
     shift
     echo "select pg_create_physical_replication_slot(name, true) from unnest(string_to_array(:'names', ' ')) name
         where name not in (select slot_name from pg_replication_slots)" | sql -v names="$*" >/dev/null || exit 1
+    clear_failover_flags
     patroni reset
+}
+
+# Patroni copies no slot that has this flag. Without sync_replication_slots nothing else would.
+clear_failover_flags() {
+    flagged=$(echo "select slot_name from pg_replication_slots s where (to_jsonb(s) ->> 'failover')::bool and wal_status <> 'lost'
+        and not current_setting('sync_replication_slots', true)::bool" | sql) || exit 1
+    for slot in $flagged; do
+        # The command waits for the slot, and so gets it before the consumer is back.
+        printf '%s\n' "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_name = '$slot';" \
+            "ALTER_REPLICATION_SLOT \"$slot\" (FAILOVER false);" |
+            within=30 sql -d 'dbname=postgres replication=database' >/dev/null || exit 1
+    done
 }
 
 streams_for_patroni() {

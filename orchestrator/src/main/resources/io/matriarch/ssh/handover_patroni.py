@@ -33,10 +33,17 @@ STAND_IN = ADOPTED / "stand-in"
 SUPERVISORS = ("runsv", "supervisord", "s6-supervise", "supervise", "dumb-init", "tini", "patroni")
 DCS_SECTIONS = ("etcd3", "etcd", "consul", "zookeeper", "exhibitor", "kubernetes", "raft")
 CALLBACKS = ("on_start", "on_stop", "on_restart", "on_reload", "on_role_change")
+# Patroni adds their defaults to a member's configuration. The notes take them from its DCS.
+DYNAMIC = (
+    *("ttl", "loop_wait", "retry_timeout", "standby_cluster", "failsafe_mode", "check_timeline", "max_timelines_history"),
+    *("maximum_lag_on_failover", "maximum_lag_on_syncnode", "synchronous_mode", "synchronous_mode_strict"),
+    *("synchronous_node_count", "primary_start_timeout", "primary_stop_timeout", "master_start_timeout"),
+    "master_stop_timeout",
+)
 # By section, the keys that carry over, that only say how to reach or start something, or that have a note of their own. A note names any other.
 KNOWN_KEYS = {
     "": {"name", "scope", "namespace", "restapi", "postgresql", "tags", "bootstrap", "ctl", "watchdog", "log"}
-    | {"ttl", "loop_wait", "retry_timeout", *DCS_SECTIONS},
+    | {*DCS_SECTIONS, *DYNAMIC},
     "postgresql": {"name", "scope", "retry_timeout", "listen", "connect_address", "data_dir", "config_dir", "bin_dir"}
     | {"authentication", "callbacks", "parameters", "pg_hba", "pg_ident", "pgpass", "database", "use_pg_rewind"}
     | {"use_unix_socket", "use_unix_socket_repl", "use_slots", "replication", "superuser"},
@@ -229,7 +236,9 @@ def etcd_of(config: "Json", dcs: "Dcs") -> "tuple[list[str], Json]":
 def with_dynamic(config: "Json", dynamic: "Json") -> "Json":
     """The member's configuration with the section postgresql as Patroni merges it."""
     shared = {key: value for key, value in (dynamic.get("postgresql") or {}).items() if key not in LOCAL_ONLY}
-    return {**config, "postgresql": {**shared, **config["postgresql"]}}
+    # The member's use_slots is Patroni's default.
+    uses_slots = shared.get("use_slots", True)
+    return {**config, "postgresql": {**shared, **config["postgresql"], "use_slots": uses_slots}}
 
 
 def keys_left_behind(config: "Json") -> "list[str]":

@@ -8,6 +8,7 @@ run() {
     launch "$running" "$@"
     await_agent 2400
     if [ "$outcome" = died ]; then
+        ! is_retired || return 0
         echo "the agent exited while starting; see $agent/agent.log" >&2
         sleep 2 # systemd tries again at once
         return 1
@@ -21,8 +22,11 @@ await() {
         if grep -qs "^PPid:.$MAINPID\$" "/proc/$(recorded)/status" && listens; then return 0; fi
         sleep 0.1
     done
-    return 1
+    is_retired
 }
+
+# The agent of a removed instance deletes this file. After a failure systemd would try again for ever.
+is_retired() { [ ! -e "$agent/service.sh" ]; }
 
 # Whether PostgreSQL runs; sets $postmaster.
 find_postmaster() {

@@ -37,7 +37,11 @@ public final class IdentityGuard implements AutoCloseable {
     private static final String FILE = "local-address";
 
     private static final Duration NETWORK = Duration.ofMinutes(1);
-    private static final Duration ETCD = Duration.ofSeconds(3);
+    private static final Duration ETCD_AT_A_START = Duration.ofSeconds(3);
+
+    /** A call that times out discards its connection, which the lease shares. */
+    private static final Duration ETCD = Duration.ofSeconds(15);
+
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
     /** The connection of an orchestrator that has let this machine go can stay open for minutes. */
@@ -82,10 +86,14 @@ public final class IdentityGuard implements AutoCloseable {
 
     /** Asks etcd whether the member was removed. No answer is no evidence. */
     public void askEtcd(EtcdCaller etcd) throws InterruptedException {
+        askEtcd(etcd, ETCD_AT_A_START);
+    }
+
+    private void askEtcd(EtcdCaller etcd, Duration patience) throws InterruptedException {
         var answers = new ArrayBlockingQueue<Optional<ClusterState>>(1);
         etcd.call(identity().question(), ETCD, answers::add);
         var answer = Objects.requireNonNullElse(
-                answers.poll(ETCD.toMillis(), TimeUnit.MILLISECONDS), Optional.<ClusterState>empty());
+                answers.poll(patience.toMillis(), TimeUnit.MILLISECONDS), Optional.<ClusterState>empty());
         wasCutOff = answer.isEmpty();
         answer.flatMap(state -> identity().removalIn(state))
                 .ifPresent(why -> refusal = Optional.of(new Refusal(why, true)));
@@ -106,7 +114,7 @@ public final class IdentityGuard implements AutoCloseable {
                     }
                     checkAddress();
                     if (etcd.isPresent() && (!isAttached || wasCutOff || round % ROUNDS_WHILE_ATTACHED == 0)) {
-                        askEtcd(etcd.get());
+                        askEtcd(etcd.get(), ETCD);
                     }
                 }
                 stop.run();
@@ -131,7 +139,6 @@ public final class IdentityGuard implements AutoCloseable {
         var own = InetAddress.ofLiteral(config.address().value());
         identity()
                 .lacksAddress()
-                .filter(_ -> !isAttached)
                 .ifPresent(why -> addresses().stream()
                         .flatMap(Set::stream)
                         .filter(other -> other instanceof Inet4Address

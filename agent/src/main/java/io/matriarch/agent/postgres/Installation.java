@@ -24,7 +24,6 @@ import io.matriarch.agent.postgres.internal.upgrade.UpgradeDirectories;
 import io.matriarch.agent.postgres.internal.upgrade.UpgradeSettings;
 import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.site.SitePair;
 import java.io.IOException;
@@ -66,7 +65,7 @@ final class Installation {
     private final ReplicationLogin login;
     private final CheckpointerProof checkpointer = new CheckpointerProof();
     private volatile Optional<String> setInPause = Optional.empty();
-    private volatile List<InstanceId> awaitedInAsyncMode = List.of();
+    private volatile ConsumerHold hold = ConsumerHold.NONE;
     private volatile Optional<PoolerVersion> pooler = Optional.empty();
 
     Installation(
@@ -200,26 +199,27 @@ final class Installation {
         var text = readSettled(file, waiting);
         checkpointer.configured(waitsFor);
         setInPause = Optional.of(waitsFor);
-        files.update(file, ConsumerHold.filledIn(Configuration.withWaitsFor(text, waitsFor), awaitedInAsyncMode));
+        files.update(file, hold.filledIn(Configuration.withWaitsFor(text, waitsFor)));
     }
 
-    /** Has consumers wait for these standbys while there is no synchronous set. Returns whether the server has to read its configuration. */
-    boolean holdConsumers(List<InstanceId> standbys, Waiting waiting) throws IOException {
-        awaitedInAsyncMode = standbys;
+    /** Changes whom consumers wait for. Returns whether the server has to read its configuration. */
+    boolean holdConsumers(ConsumerHold next, Waiting waiting) throws IOException {
+        hold = next;
         var file = home.data().resolve("postgresql.conf");
         var found = InheritedConfiguration.text(file);
         // A standby's file is written without the lock, and gets the list with its promotion.
-        if (isStandby() || ConsumerHold.filledIn(found, standbys).equals(found)) {
+        if (isStandby() || next.filledIn(found).equals(found)) {
             return false;
         }
         synchronized (this) {
-            files.update(file, ConsumerHold.filledIn(readSettled(file, waiting), standbys));
+            files.update(file, next.filledIn(readSettled(file, waiting)));
         }
         return true;
     }
 
     boolean holdsConsumers() throws IOException {
-        return ConsumerHold.isIn(InheritedConfiguration.text(home.data().resolve("postgresql.conf")));
+        return !alterations().overridden().contains(ConsumerHold.PARAMETER)
+                && ConsumerHold.isIn(InheritedConfiguration.text(home.data().resolve("postgresql.conf")));
     }
 
     /** An editor may save a copy from before {@link #waitForInPause}. Returns whether the server has to read its configuration. */
@@ -284,10 +284,11 @@ final class Installation {
                 settings, account.name(), role instanceof StartAs.Primary || role instanceof StartAs.PromotedAtStart);
         checkpointer.configured(waitsFor);
         var major = UpgradeDirectories.version(home.data()).orElse(0);
-        var rendered = ConsumerHold.addTo(configuration.render(role), settings.cluster(), major);
-        var text = ConsumerHold.filledIn(rendered, awaitedInAsyncMode)
-                + GivenUpFile.include(home)
-                + DiskOverrides.include(home, role);
+        var rendered = ConsumerHold.addTo(
+                Configuration.respecting(alterations().overridden(), configuration.render(role)),
+                settings.cluster(),
+                major);
+        var text = hold.filledIn(rendered) + GivenUpFile.include(home) + DiskOverrides.include(home, role);
         if (delays) {
             // Only this file says that the delay has begun. No promotion waits for it.
             files.update(home.data().resolve("postgresql.conf"), text);

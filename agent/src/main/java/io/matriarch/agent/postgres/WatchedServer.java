@@ -1,10 +1,9 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.internal.server.Signal;
+import io.matriarch.agent.postgres.internal.slot.ConsumerHold;
 import io.matriarch.agent.postgres.internal.slot.SlotWatch;
-import io.matriarch.protocol.id.InstanceId;
 import java.io.IOException;
-import java.util.List;
 
 /** A {@link ManagedServer} as the {@link SlotWatch} sees it. */
 record WatchedServer(ManagedServer server, UserSlots slots) implements SlotWatch.Server {
@@ -30,8 +29,8 @@ record WatchedServer(ManagedServer server, UserSlots slots) implements SlotWatch
     }
 
     @Override
-    public boolean hold(List<InstanceId> standbys) throws IOException {
-        if (server.installation.holdConsumers(standbys, server.waiting)) {
+    public boolean hold(ConsumerHold hold) throws IOException {
+        if (server.installation.holdConsumers(hold, server.waiting)) {
             server.postmaster.signal(Signal.HUP);
         }
         return server.installation.holdsConsumers();

@@ -226,7 +226,7 @@ final class Answers {
         var unit = match.group(2) == null ? "B" : match.group(2);
         var exponent = List.of("B", "kB", "MB", "GB", "TB").indexOf(unit);
         var size = new BigDecimal(match.group(1)).multiply(new BigDecimal(1024).pow(exponent));
-        return Optional.of(size.min(new BigDecimal(Long.MAX_VALUE)).longValueExact());
+        return Optional.of(size.min(new BigDecimal(Long.MAX_VALUE)).longValue());
     }
 
     /** The status, with what has to be looked up. */

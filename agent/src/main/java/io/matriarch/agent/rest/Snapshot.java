@@ -88,11 +88,12 @@ public record Snapshot(
                         .equals(server().upstream().flatMap(PostgresReport.Upstream::address));
     }
 
-    /** Under remote_apply, a standby that has just become synchronous may not have replayed the earlier commits. */
+    /** Under remote_apply, a standby that has just become synchronous may not have replayed the earlier commits, and one without etcd may have been dropped. */
     boolean passesSync(Inquiry inquiry) {
         return isSynchronous(inquiry)
                 && (!SynchronousReads.arePromised(config.settings())
                         || inquiry.synchronous()
+                                .filter(_ -> inquiry.hasLeader())
                                 .filter(record -> record.inForce().stream()
                                         .allMatch(set -> set.standbys().contains(config.instance())))
                                 .isPresent());

@@ -306,6 +306,8 @@ class AnswersTest {
         "/replica?lag=3000, 200",
         "/replica?lag=2999, 503",
         "/async?lag=2999, 503",
+        "/replica?lag=2.9kB, 503",
+        "/replica?lag=3.1kB, 200",
         "/readiness, 200",
         "/readiness?lag=3000, 200",
         "/readiness?lag=2999, 503",

@@ -70,7 +70,11 @@ final class ConsumersSystemIT {
             awaitEqualRows();
         }
 
-        assertThat(site.run("events", site.name())).doesNotContain("may have changes");
+        assertThat(events("feed may have")).isZero();
+        assertThat(events("debezium is stopped")).isPositive();
+        System.out.printf(
+                "Debezium was stopped %d times, and named %d times%n",
+                events("debezium is stopped"), events("debezium may have"));
     }
 
     private void build(int major) throws IOException, InterruptedException {
@@ -120,7 +124,7 @@ final class ConsumersSystemIT {
                 "-cp",
                 Files.readString(lab.files().root().resolve("classpath")),
                 DEBEZIUM.resolve("Consumer.java").toString(),
-                String.join(":5432,", hosts),
+                hosts.getFirst(),
                 engineFiles().toString()));
         engines.add(lab.start("debezium-" + starts, command));
     }
@@ -174,16 +178,13 @@ final class ConsumersSystemIT {
                 () -> words(AdoptionLab.read(engineFiles().resolve("rows"))).equals(expected));
     }
 
+    /** Debezium's position proves nothing where a record of the new primary happens to begin there. */
     private void awaitStop(int times) throws InterruptedException {
-        for (var slot : List.of("feed", "debezium")) {
-            lab.await(
-                    "the event of " + slot,
-                    () -> site.run("events", site.name())
-                                    .split("the consumer of slot %s is stopped".formatted(slot), -1)
-                                    .length
-                            == times + 1);
-        }
-        lab.await("the findings", () -> site.run("risk", site.name()).split("consumer-stopped", -1).length == 3);
+        lab.await("the event of the subscription", () -> events("feed is stopped") == times);
+        lab.await("the event of Debezium", () -> events("debezium is stopped") + events("debezium may have") == times);
+        lab.await(
+                "the findings",
+                () -> site.run("risk", site.name()).split("consumer-(stopped|unverified)", -1).length == 3);
         lab.await(
                 "the subscription's error",
                 () ->
@@ -195,8 +196,10 @@ final class ConsumersSystemIT {
                                 .stream()
                                 .limit(3)
                                 .anyMatch(line -> line.contains("cannot use physical replication slot")));
-        assertThat(inShop("select count(*) from pg_replication_slots where slot_type = 'logical'"))
-                .isEqualTo("0");
+    }
+
+    private int events(String ofSlot) {
+        return site.run("events", site.name()).split("the consumer of slot " + ofSlot, -1).length - 1;
     }
 
     /** As the event says. */

@@ -201,7 +201,10 @@ final class MonitoringSystemIT {
         execute(shop, 1, "select from pg_reload_conf(), pg_create_physical_replication_slot('forgotten', true)");
         lab.await("a slot that is nearly lost", () -> {
             writeSegments(shop, 1, 1);
-            return shop.sql(1, "select safe_wal_size < 64 << 20 from pg_replication_slots where slot_name = 'forgotten'").equals("t");
+            return shop.sql(
+                            1,
+                            "select safe_wal_size < 64 << 20 from pg_replication_slots where slot_name = 'forgotten'")
+                    .equals("t");
         });
         monitor.fires(shop, "SlotAtRisk");
         writeSegments(shop, 1, 6);

@@ -523,6 +523,8 @@ public record NamedSetting<T>(
                         POOLER_QUEUES_SESSIONS,
                         SERVICES_FOLLOW_RULES,
                         REPLICA_MAX_LAG,
+                        CONSUMERS_WAIT,
+                        SUBSCRIPTION_SYNC,
                         CROSS_ZONE_SYNC,
                         PREFERRED_ZONE,
                         TLS,

@@ -383,6 +383,7 @@ public record Profile(
                         && kind != FaultKind.STEP_FAILS
                         && kind != FaultKind.INODES_RUN_OUT
                         && kind != FaultKind.REPLICATION_SLOW
+                        && kind != FaultKind.COPY_BOOTS
                         && !kind.isUnattended()
                         && !UNUSUAL.contains(kind)
                         && !ONLY_ALONE.contains(kind)

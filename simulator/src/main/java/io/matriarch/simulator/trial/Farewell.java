@@ -286,7 +286,9 @@ final class Farewell {
                 .or(() -> person.within(
                         ANSWER,
                         "all agents know %s".formatted(next),
-                        () -> world.all().stream().allMatch(node -> knows(node, Member.of(next)))))
+                        () -> world.all().stream()
+                                .allMatch(node -> knows(
+                                        node, Member.of(next).in(world.state().incarnation(id))))))
                 .or(() -> person.refused(new ClusterCommand.Switchover(Optional.of(id))))
                 .or(() -> world.nodes.size() > 2 ? isDoneWithout(standby) : Optional.empty());
     }

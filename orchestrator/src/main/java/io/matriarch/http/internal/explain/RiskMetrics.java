@@ -140,8 +140,7 @@ public final class RiskMetrics {
             case "primary-alone" -> "alone";
             case "default-waiting" -> "defaults";
             case "slots-not-ready" -> "slots";
-            case "slot-lost", "slot-nearly-lost", "slot-retains-wal", "slot-holds-vacuum" ->
-                finding.code();
+            case "slot-lost", "slot-nearly-lost", "slot-retains-wal", "slot-holds-vacuum" -> finding.code();
             case "consumer-ahead", "consumer-stopped", "consumer-unverified" -> "consumers";
             // The exporter's figures have alerts of their own.
             case "wraparound" -> "";

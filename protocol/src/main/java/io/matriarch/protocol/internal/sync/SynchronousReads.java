@@ -19,10 +19,20 @@ public final class SynchronousReads {
 
     private SynchronousReads() {}
 
-    /** Whether a commit waits for the standbys' replay. */
+    /** Whether the cluster, a role or a database has its commits wait for the standbys' replay. */
     public static boolean arePromised(ClusterSettings settings) {
         return settings.rpoBytes() == 0
-                && settings.parameters().entrySet().stream().anyMatch(SynchronousReads::isRemoteApply);
+                && Stream.of(
+                                Stream.of(settings.parameters()),
+                                settings.roles().stream()
+                                        .flatMap(role -> role.details().stream())
+                                        .map(RoleDetails::parameters),
+                                settings.databases().stream()
+                                        .flatMap(database -> database.details().stream())
+                                        .map(DatabaseDetails::parameters))
+                        .flatMap(all -> all)
+                        .anyMatch(
+                                parameters -> parameters.entrySet().stream().anyMatch(SynchronousReads::isRemoteApply));
     }
 
     private static boolean isRemoteApply(Map.Entry<String, String> parameter) {
@@ -40,18 +50,9 @@ public final class SynchronousReads {
                 .max()
                 .orElse(0);
         var awaited = SyncPolicy.of(settings).acknowledgements(standbys);
-        var isAsked = members.stream().anyMatch(member -> arePromised(member.settingsIn(settings)))
-                || Stream.concat(
-                                settings.roles().stream()
-                                        .flatMap(role -> role.details().stream())
-                                        .map(RoleDetails::parameters),
-                                settings.databases().stream()
-                                        .flatMap(database -> database.details().stream())
-                                        .map(DatabaseDetails::parameters))
-                        .anyMatch(
-                                parameters -> parameters.entrySet().stream().anyMatch(SynchronousReads::isRemoteApply));
+        var isAsked = members.stream().anyMatch(member -> arePromised(member.settingsIn(settings)));
         return settings.around().services().stream()
-                .filter(service -> isAsked && settings.rpoBytes() == 0 && awaited < standbys)
+                .filter(service -> isAsked && awaited < standbys)
                 .filter(service -> CHECK.matcher(service.check()).matches())
                 .map(service ->
                         "the service %s checks %s under remote_apply, and can return old rows, because a commit waits for only %d of %d standbys; declare pg_sync_node_count: %d, or check /quorum to accept old rows"

@@ -105,10 +105,7 @@ public final class Comparison {
             var ours = report.flatMap(this::ownPast);
             var theirs = report.isEmpty() ? history.pastPatiently() : history.past();
             if (!(theirs instanceof Sql.Answer.Value<Fitness.Past>(var past))) {
-                return new Fit.Unknown(
-                        leader.instance() + ": " + theirs.problem(),
-                        theirs instanceof Sql.Answer.Rejected<Fitness.Past>(var state, var _)
-                                && REFUSALS.contains(state));
+                return unknown(leader, theirs);
             }
             if (report.isEmpty() && wal.isStopped()) {
                 return whenStopped(leader, past, history);
@@ -245,6 +242,12 @@ public final class Comparison {
                         "cannot fetch the WAL segment " + piece.get().file()));
     }
 
+    private static Fit unknown(Upstream leader, Sql.Answer<?> answer) {
+        return new Fit.Unknown(
+                leader.instance() + ": " + answer.problem(),
+                answer instanceof Sql.Answer.Rejected<?>(var state, var _) && REFUSALS.contains(state));
+    }
+
     /**
      * Streaming begins with the WAL file in which ours ends. What a leader does not answer is not held against it; but a server outside may
      * not let us ask, and then it is to be said. When it has that file, and our slot there keeps nothing any more, the slot is made anew.
@@ -257,9 +260,7 @@ public final class Comparison {
                 .substring(Quarantine.TIMELINE_DIGITS);
         var answer = history.keptFor(slot, needed);
         if (!(answer instanceof Sql.Answer.Value<LeaderHistory.Kept>(var kept))) {
-            return MemberSettings.isMember(now, leader)
-                    ? new Fit.CanStream()
-                    : new Fit.Unknown(leader.instance() + ": " + answer.problem());
+            return MemberSettings.isMember(now, leader) ? new Fit.CanStream() : unknown(leader, answer);
         }
         var there = kept.segment();
         if (!there && !isArchived(end, theirs.history())) {

@@ -147,6 +147,8 @@ public record Configuration(
     /** Each side of a member's stream pings after half of this, so a stall of 5 s on the other side ends no stream. */
     private static final String STREAM_TIMEOUT = "12s";
 
+    private static final String SENDER_OPTION = " options=-cwal_sender_timeout=" + STREAM_TIMEOUT;
+
     /** Declared parameters that are not taken over, because they are fixed or no names of settings. */
     public List<String> ignoredParameters() {
         return settings.cluster().parameters().keySet().stream()
@@ -334,8 +336,13 @@ public record Configuration(
     private String senderTimeout(Upstream upstream) {
         var isOurs = MemberSettings.isMember(settings, upstream) || MemberSettings.isOtherSite(settings, upstream);
         return isOurs && inherited.isEmpty() && !parameters.values().containsKey("wal_sender_timeout")
-                ? " options=-cwal_sender_timeout=" + STREAM_TIMEOUT
+                ? SENDER_OPTION
                 : "";
+    }
+
+    /** That postgresql.conf without the option that would override what ALTER SYSTEM has set. */
+    public static String respecting(List<String> altered, String rendered) {
+        return altered.contains("wal_sender_timeout") ? rendered.replace(SENDER_OPTION, "") : rendered;
     }
 
     /** What a declared parameter may change. */

@@ -34,6 +34,9 @@ public final class ReplicationLogin {
     /** Guarded by this. */
     private boolean isDetached;
 
+    /** Guarded by this. An earlier agent has left the file empty: detached or, in a standby cluster, with its gate closed. */
+    private boolean foundEmpty;
+
     /** Guarded by this: the current password, then the others. */
     private List<Secret> candidates = List.of();
 
@@ -43,9 +46,8 @@ public final class ReplicationLogin {
     public ReplicationLogin(Path file, ServerFiles files) {
         this.file = file;
         this.files = files;
-        // An earlier agent has left it so.
-        isDetached = Files.exists(file) && file.toFile().length() == 0;
-        gate = new ReceiverGate(false, !isDetached);
+        foundEmpty = Files.exists(file) && file.toFile().length() == 0;
+        gate = new ReceiverGate(false, !foundEmpty);
     }
 
     /** The same password for pg_basebackup, pg_rewind and pg_receivewal, whatever the WAL receiver may do. */
@@ -55,8 +57,8 @@ public final class ReplicationLogin {
 
     /** Changes whether the WAL receiver may log in. */
     public synchronized void gate(ServerSettings settings, UnaryOperator<ReceiverGate> change) {
-        var before = gate;
-        gate = change.apply(gate.in(settings.cluster()));
+        var before = gate.in(settings.cluster());
+        gate = change.apply(before);
         if (gate.isOpen() != before.isOpen()) {
             rewrite(settings);
         }
@@ -83,6 +85,7 @@ public final class ReplicationLogin {
 
     public synchronized void writeFile(ServerSettings settings) throws IOException {
         isDetached = false;
+        foundEmpty = false;
         write(settings);
     }
 
@@ -95,7 +98,7 @@ public final class ReplicationLogin {
     private void write(ServerSettings settings) throws IOException {
         gate = gate.in(settings.cluster());
         var text = Configuration.passwordFileText(settings.cluster().inside().replicationRole(), password(settings));
-        files.configure(file, gate.isOpen() && !isDetached ? text : "");
+        files.configure(file, gate.isOpen() && !isDetached && (gate.guards() || !foundEmpty) ? text : "");
         files.configure(ofPrograms(file), text);
     }
 

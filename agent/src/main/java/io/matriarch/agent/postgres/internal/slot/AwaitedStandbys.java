@@ -5,38 +5,43 @@ import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The standbys that consumers wait for in async mode, which records no set. They are those that could be promoted, less each that has not
- * kept up for as long as a lease lasts. So a primary that is cut off is fenced before its consumers go on.
+ * Which standbys hold consumers for too long. In async mode that takes as long as a lease lasts, so that a primary that is cut off is fenced
+ * before its consumers go on.
  *
- * @param behindSince for each candidate that does not keep up, since when, in nanoseconds
+ * @param behindSince for each member that does not keep up, since when, in nanoseconds
  * @param lastEnd the end of the primary's WAL at the poll before
  */
-record AwaitedStandbys(List<InstanceId> awaited, Map<InstanceId, Long> behindSince, Lsn lastEnd) {
+record AwaitedStandbys(ConsumerHold hold, Map<InstanceId, Long> behindSince, Lsn lastEnd) {
 
-    static final AwaitedStandbys NONE = new AwaitedStandbys(List.of(), Map.of(), Lsn.ZERO);
+    static final AwaitedStandbys NONE = new AwaitedStandbys(ConsumerHold.NONE, Map.of(), Lsn.ZERO);
+
+    private static final Duration IN_QUORUM_MODE = Duration.ofSeconds(3);
 
     AwaitedStandbys after(SlotPoll poll, ServerSettings settings, long nanos) {
-        if (settings.cluster().rpoBytes() == 0 || poll.logical().isEmpty()) {
+        if (poll.logical().isEmpty()) {
             return NONE;
         }
-        var patience = Timings.of(settings.cluster()).lease().ttl().toNanos();
-        var next = new ArrayList<InstanceId>();
+        var isQuorum = settings.cluster().rpoBytes() == 0;
+        var patience = isQuorum
+                ? IN_QUORUM_MODE
+                : Timings.of(settings.cluster()).lease().ttl();
         var behind = new TreeMap<InstanceId, Long>();
-        for (var member : candidates(settings)) {
-            if (poll.isPrimary() && !keepsUp(member, poll)) {
-                behind.put(member, behindSince.getOrDefault(member, nanos));
-            }
-            if (nanos - behind.getOrDefault(member, nanos) < patience) {
-                next.add(member);
-            }
-        }
-        return new AwaitedStandbys(next, behind, poll.end());
+        settings.members().stream()
+                .map(Member::instance)
+                .filter(member -> poll.isPrimary() && !keepsUp(member, poll))
+                .forEach(member -> behind.put(member, behindSince.getOrDefault(member, nanos)));
+        var lagging = behind.entrySet().stream()
+                .filter(member -> nanos - member.getValue() >= patience.toNanos())
+                .map(Map.Entry::getKey)
+                .toList();
+        return new AwaitedStandbys(
+                new ConsumerHold(isQuorum ? List.of() : candidates(settings), lagging), behind, poll.end());
     }
 
     private boolean keepsUp(InstanceId member, SlotPoll poll) {

@@ -103,7 +103,7 @@ final class ConsumerCheck {
             var file = SlotMark.file(data, slot.name());
             if (SlotMark.read(file).equals(Optional.of(SlotMark.COPY))
                     && slot.lost().isEmpty()) {
-                judge(slot, poll, file, isHeld);
+                judge(slot, poll, sql, isHeld);
             }
             var mark = SlotMark.read(file);
             if (mark.isPresent() && isCurrent(mark.get(), file, poll)) {
@@ -122,11 +122,12 @@ final class ConsumerCheck {
                         .isBefore(Files.getLastModifiedTime(file).toInstant().plus(UNVERIFIED_FOR));
     }
 
-    private void judge(SlotPoll.Slot slot, SlotPoll poll, Path file, boolean isHeld) throws IOException {
+    private void judge(SlotPoll.Slot slot, SlotPoll poll, Sql sql, boolean isHeld) throws IOException {
+        var file = SlotMark.file(data, slot.name());
         var request = watched.getOrDefault(slot.name(), FirstRequest.unwatched(slot));
         var isSafe = promotion == Promotion.LOSES_NOTHING
                 || (promotion == Promotion.KEEPS_WHAT_IS_HELD && isHeld && request.wasFlagged());
-        switch (request.after(slot, poll, history(poll.timeline().orElseThrow()))) {
+        switch (request.after(slot, poll, history(poll.timeline().orElseThrow()), lsn -> WalPlace.at(lsn, sql))) {
             case FirstRequest.Verdict.Waiting(var next) -> {
                 watched.put(slot.name(), next);
                 isUrgent |= !isSafe;
@@ -135,6 +136,9 @@ final class ConsumerCheck {
             case FirstRequest.Verdict.Unknown(var _, var isOfLastPromotion)
             when isSafe && isOfLastPromotion -> Files.delete(file);
             case FirstRequest.Verdict.Unknown(var finding, var _) ->
+                SlotMark.of(SlotMark.Kind.UNVERIFIED, finding).write(file, files);
+            case FirstRequest.Verdict.Ahead(var finding)
+            when promotion == Promotion.LOSES_NOTHING ->
                 SlotMark.of(SlotMark.Kind.UNVERIFIED, finding).write(file, files);
             case FirstRequest.Verdict.Ahead(var finding) ->
                 SlotMark.of(SlotMark.Kind.AHEAD, finding).write(file, files);

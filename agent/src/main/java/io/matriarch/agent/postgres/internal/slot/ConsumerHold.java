@@ -11,10 +11,15 @@ import java.util.stream.Collectors;
 /**
  * Matriarch's line of {@code synchronized_standby_slots} in postgresql.conf. From PostgreSQL 17 on, a logical slot with the flag
  * {@code failover} sends only WAL that all the standbys in it have flushed (ADR 72).
+ *
+ * @param inAsyncMode the standbys that could be promoted; none in quorum mode
+ * @param lagging the members that have held consumers for too long
  */
-public final class ConsumerHold {
+public record ConsumerHold(List<InstanceId> inAsyncMode, List<InstanceId> lagging) {
 
-    private static final String PARAMETER = "synchronized_standby_slots";
+    public static final ConsumerHold NONE = new ConsumerHold(List.of(), List.of());
+
+    public static final String PARAMETER = "synchronized_standby_slots";
     private static final String MARK = " # consumers wait for these";
     private static final int FIRST_VERSION = 17;
     private static final Pattern LINE = Pattern.compile("(?m)^.*" + MARK + "$");
@@ -22,7 +27,12 @@ public final class ConsumerHold {
     /** A standby in synchronous_standby_names, as quorum mode names it. */
     private static final Pattern SYNCHRONOUS = Pattern.compile("\"([^\"@]+)@\\d+\"");
 
-    private ConsumerHold() {}
+    private static final Pattern COUNT = Pattern.compile("ANY (\\d+) ");
+
+    public ConsumerHold {
+        inAsyncMode = List.copyOf(inAsyncMode);
+        lagging = List.copyOf(lagging);
+    }
 
     /** The rendered postgresql.conf with an empty line, where the hold applies. A list that a user has declared stays theirs. */
     public static String addTo(String rendered, ClusterSettings settings, int major) {
@@ -38,16 +48,20 @@ public final class ConsumerHold {
 
     /**
      * Fills the line in, if {@code text} has it. In quorum mode it has the synchronous set, which etcd has recorded before PostgreSQL is told.
-     *
-     * @param inAsyncMode the standbys for a primary without such a set
+     * Those that lag are left out while as many remain as a commit needs, for a failover then keeps what they have.
      */
-    public static String filledIn(String text, List<InstanceId> inAsyncMode) {
+    public String filledIn(String text) {
+        var waitsFor = Configuration.waitsForIn(text);
         var synchronous = SYNCHRONOUS
-                .matcher(Configuration.waitsForIn(text))
+                .matcher(waitsFor)
                 .results()
                 .map(name -> InstanceId.parse(name.group(1)))
                 .toList();
-        return LINE.matcher(text).replaceAll(line(synchronous.isEmpty() ? inAsyncMode : synchronous));
+        var count = COUNT.matcher(waitsFor);
+        var needed = !synchronous.isEmpty() && count.lookingAt() ? Integer.parseInt(count.group(1)) : 0;
+        var all = synchronous.isEmpty() ? inAsyncMode : synchronous;
+        var keepingUp = all.stream().filter(id -> !lagging.contains(id)).toList();
+        return LINE.matcher(text).replaceAll(line(keepingUp.size() >= needed ? keepingUp : all));
     }
 
     private static String line(List<InstanceId> standbys) {

@@ -6,6 +6,7 @@ import io.matriarch.protocol.internal.slot.ConsumerFinding;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Judges a consumer by its first request after a promotion (ADR 72). A position beyond the switch point proves that it is ahead, unless
@@ -48,7 +49,7 @@ record FirstRequest(Lsn confirmed, long sent, boolean wasFlagged, Optional<Insta
     }
 
     /** After a poll of the primary. */
-    Verdict after(SlotPoll.Slot slot, SlotPoll poll, TimelineHistory history) {
+    Verdict after(SlotPoll.Slot slot, SlotPoll poll, TimelineHistory history, Function<Lsn, WalPlace> wal) {
         var last = history.begin();
         var first = history.ancestors().stream()
                 .map(TimelineHistory.Ancestor::leftAt)
@@ -67,12 +68,26 @@ record FirstRequest(Lsn confirmed, long sent, boolean wasFlagged, Optional<Insta
                             wasFlagged,
                             idleAt.map(before -> slot.session().isPresent() ? before : poll.at())));
         }
-        if (!from.get().equals(Lsn.ZERO) && !isBeyond(from.get(), first)) {
-            return new Verdict.Behind();
+        var asked = request.get();
+        if (asked.from().equals(Lsn.ZERO)) {
+            return unknown;
         }
-        return isBeyond(from.get(), poll.end()) || (isBeyond(from.get(), last) && isFirst(request.get(), slot))
-                ? new Verdict.Ahead(new ConsumerFinding(slot.name(), history.current(), last, from))
-                : unknown;
+        if (!isBeyond(asked.from(), first)) {
+            return asked.isOfASubscription() || hasOnlyCommitted(asked.from(), first, wal)
+                    ? new Verdict.Behind()
+                    : unknown;
+        }
+        // Another consumer may have read its position from this server with SQL, as Debezium does for a snapshot.
+        var isProven = isBeyond(asked.from(), poll.end())
+                || (isBeyond(asked.from(), last)
+                        && isFirst(asked, slot)
+                        && (asked.isOfASubscription() || wal.apply(asked.from()) == WalPlace.INSIDE_A_RECORD));
+        return isProven ? new Verdict.Ahead(new ConsumerFinding(slot.name(), history.current(), last, from)) : unknown;
+    }
+
+    /** Its position may be that of its last row, whose commit came later. */
+    private static boolean hasOnlyCommitted(Lsn position, Lsn switchPoint, Function<Lsn, WalPlace> wal) {
+        return !position.isAtLeast(switchPoint) && wal.apply(position) == WalPlace.COMMITTED;
     }
 
     private boolean isFirst(SlotPoll.Request request, SlotPoll.Slot slot) {

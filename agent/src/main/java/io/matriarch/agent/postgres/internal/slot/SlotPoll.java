@@ -51,6 +51,9 @@ record SlotPoll(Instant at, Optional<Timeline> timeline, Lsn end, boolean syncsS
                  LEFT JOIN pg_stat_get_activity(NULL) a ON a.pid = active_pid AND a.backend_type = 'walsender'
             ORDER BY 1""".formatted(END);
 
+    private static final Pattern APPLY_WORKER =
+            Pattern.compile("START_REPLICATION SLOT \"\\w+\" LOGICAL \\S+ \\(proto_version '");
+
     private static final Pattern START = Pattern.compile(
             "(?i)\\s*START_REPLICATION\\s+SLOT\\s+\\S+\\s+LOGICAL\\s+(\\p{XDigit}{1,8}/\\p{XDigit}{1,8})\\b");
 
@@ -80,7 +83,8 @@ record SlotPoll(Instant at, Optional<Timeline> timeline, Lsn end, boolean syncsS
     /** The process that uses a slot. It has a request while it streams logical changes. */
     record Session(long pid, Optional<Request> request) {}
 
-    record Request(Lsn from, Instant at) {}
+    /** @param isOfASubscription whether PostgreSQL's apply worker asks, whose position is the end of the last commit that it has applied */
+    record Request(Lsn from, Instant at, boolean isOfASubscription) {}
 
     boolean isPrimary() {
         return timeline.isPresent();
@@ -139,11 +143,13 @@ record SlotPoll(Instant at, Optional<Timeline> timeline, Lsn end, boolean syncsS
     }
 
     private static Optional<Request> request(ResultSet row) throws SQLException {
-        var start = START.matcher(Objects.requireNonNullElse(row.getString("query"), ""));
+        var query = Objects.requireNonNullElse(row.getString("query"), "");
+        var start = START.matcher(query);
         return start.lookingAt()
                 ? Optional.of(new Request(
                         Lsn.parse(start.group(1).toUpperCase(Locale.ROOT)),
-                        Instant.ofEpochMilli(row.getLong("query_start"))))
+                        Instant.ofEpochMilli(row.getLong("query_start")),
+                        APPLY_WORKER.matcher(query).lookingAt()))
                 : Optional.empty();
     }
 }

@@ -6,7 +6,6 @@ import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
@@ -50,8 +49,8 @@ public final class SlotWatch implements AutoCloseable {
         /** Whether the slot is a standby's copy, which the agent replaces by itself. */
         boolean isCopy(String slot);
 
-        /** Has consumers wait for these standbys in async mode. Returns whether postgresql.conf has the {@link ConsumerHold}. */
-        boolean hold(List<InstanceId> standbys) throws IOException;
+        /** Configures that hold. Returns whether the server has Matriarch's list, and not a user's or none. */
+        boolean hold(ConsumerHold hold) throws IOException;
     }
 
     private final Server server;
@@ -152,7 +151,7 @@ public final class SlotWatch implements AutoCloseable {
     private List<Condition> conditions(SlotPoll poll) throws IOException {
         var settings = server.settings();
         awaited = awaited.after(poll, settings, ticker.nanos());
-        var isHeld = server.hold(awaited.awaited());
+        var isHeld = server.hold(awaited.hold());
         var conditions = new ArrayList<>(consumers.after(poll, sql, isHeld, server.mayChangeSlots()));
         // With sync_replication_slots the flag also tells PostgreSQL to copy the slot, so it is the user's.
         var setsFlags = isHeld && poll.isPrimary() && !poll.syncsSlots() && server.mayChangeSlots();

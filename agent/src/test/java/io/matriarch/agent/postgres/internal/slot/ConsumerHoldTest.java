@@ -23,6 +23,7 @@ class ConsumerHoldTest {
 
     private static final ClusterSettings WAITING =
             ClusterSettings.defaults().withNamed(new TreeMap<>(Map.of("pg_consumers_wait", "true")));
+    private static final String EMPTY = ConsumerHold.addTo("", WAITING, 17);
     private static final InstanceId ONE = InstanceId.parse("pg-test-1");
     private static final InstanceId TWO = InstanceId.parse("pg-test-2");
     private static final InstanceId THREE = InstanceId.parse("pg-test-3");
@@ -31,11 +32,22 @@ class ConsumerHoldTest {
     void followsTheSynchronousSet() {
         var text = ConsumerHold.addTo("port = '5432'\n", WAITING, 17);
 
-        text = ConsumerHold.filledIn(waitingFor(text, TWO, THREE), List.of());
+        text = ConsumerHold.NONE.filledIn(waitingFor(text, TWO, THREE));
         assertThat(text).contains("synchronized_standby_slots = 'pg_test_2,pg_test_3'");
-        text = ConsumerHold.filledIn(waitingFor(text, THREE), List.of());
+        text = ConsumerHold.NONE.filledIn(waitingFor(text, THREE));
         assertThat(text).contains("synchronized_standby_slots = 'pg_test_3'");
-        assertThat(ConsumerHold.filledIn(waitingFor(text), List.of())).contains("synchronized_standby_slots = ''");
+        assertThat(ConsumerHold.NONE.filledIn(waitingFor(text))).contains("synchronized_standby_slots = ''");
+    }
+
+    @Test
+    void leavesOutALaggingStandbyOnlyWhileEnoughRemain() {
+        var text = waitingFor(EMPTY, TWO, THREE);
+
+        assertThat(new ConsumerHold(List.of(), List.of(TWO)).filledIn(text)).contains("= 'pg_test_3'");
+        assertThat(new ConsumerHold(List.of(), List.of(TWO, THREE)).filledIn(text))
+                .contains("= 'pg_test_2,pg_test_3'");
+        assertThat(new ConsumerHold(List.of(), List.of(TWO)).filledIn(text.replace("ANY 1", "ANY 2")))
+                .contains("= 'pg_test_2,pg_test_3'");
     }
 
     @Test
@@ -44,7 +56,7 @@ class ConsumerHoldTest {
 
         assertThat(ConsumerHold.addTo("", WAITING, 16)).isEmpty();
         assertThat(ConsumerHold.addTo("", ClusterSettings.defaults(), 18)).isEmpty();
-        assertThat(ConsumerHold.filledIn(ConsumerHold.addTo(declared, WAITING, 18), List.of(TWO)))
+        assertThat(new ConsumerHold(List.of(TWO), List.of()).filledIn(ConsumerHold.addTo(declared, WAITING, 18)))
                 .isEqualTo(declared);
     }
 
@@ -60,11 +72,11 @@ class ConsumerHoldTest {
         var awaited =
                 AwaitedStandbys.NONE.after(poll(100, 100, 100), settings, 0).after(poll(200, 200, 100), settings, 1);
         awaited = awaited.after(poll(300, 200, 100), settings, 2).after(poll(400, 300, 100), settings, ttl + 1);
-        assertThat(awaited.awaited()).containsExactly(TWO, THREE);
+        assertThat(awaited.hold().filledIn(EMPTY)).contains("'pg_test_2,pg_test_3'");
         awaited = awaited.after(poll(500, 400, 100), settings, ttl + 2);
-        assertThat(awaited.awaited()).containsExactly(TWO);
-        assertThat(awaited.after(poll(600, 500, 500), settings, ttl + 3).awaited())
-                .containsExactly(TWO, THREE);
+        assertThat(awaited.hold().filledIn(EMPTY)).contains("'pg_test_2'");
+        assertThat(awaited.after(poll(600, 500, 500), settings, ttl + 3).hold().filledIn(EMPTY))
+                .contains("'pg_test_2,pg_test_3'");
     }
 
     private static SlotPoll poll(long end, long second, long third) {

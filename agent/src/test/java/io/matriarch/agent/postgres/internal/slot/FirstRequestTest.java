@@ -44,6 +44,26 @@ class FirstRequestTest {
                 .isEqualTo(verdict);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "after a committed row,                       1900, COMMITTED,       Behind",
+        "after a row whose commit was lost,           1900, UNCOMMITTED,     Unknown",
+        "after a row at the switch point,             2000, COMMITTED,       Unknown",
+        "where it has taken a snapshot of this server, 3000, COMMITTED,       Unknown",
+        "where this server has no record,             3000, INSIDE_A_RECORD, Ahead",
+        "in WAL that is gone,                         3000, UNREADABLE,      Unknown"
+    })
+    void judgesAnotherConsumerByTheWalAtItsPosition(String what, long from, WalPlace place, String verdict) {
+        var request = new SlotPoll.Request(new Lsn(from), Instant.ofEpochMilli(50), false);
+        var slot = Polls.slot("feed", "shop", 1_500, 0, Optional.of(new SlotPoll.Session(7, Optional.of(request))));
+        var before = new FirstRequest(new Lsn(1_500), 0, false, Optional.of(Instant.EPOCH));
+
+        assertThat(before.after(slot, Polls.primary(100, 9_000, slot), HISTORY, _ -> place)
+                        .getClass()
+                        .getSimpleName())
+                .isEqualTo(verdict);
+    }
+
     @Test
     void waitsWhileTheConsumerIsAway() {
         var before = new FirstRequest(new Lsn(1_500), 0, false, Optional.of(Instant.EPOCH));
@@ -75,11 +95,11 @@ class FirstRequestTest {
     }
 
     private static SlotPoll.Slot asking(long confirmed, long from, long atMillis, long sent) {
-        var request = new SlotPoll.Request(new Lsn(from), Instant.ofEpochMilli(atMillis));
+        var request = new SlotPoll.Request(new Lsn(from), Instant.ofEpochMilli(atMillis), true);
         return Polls.slot("feed", "shop", confirmed, sent, Optional.of(new SlotPoll.Session(7, Optional.of(request))));
     }
 
     private static FirstRequest.Verdict after(FirstRequest before, SlotPoll.Slot slot, long millis) {
-        return before.after(slot, Polls.primary(millis, 9_000, slot), HISTORY);
+        return before.after(slot, Polls.primary(millis, 9_000, slot), HISTORY, _ -> WalPlace.UNREADABLE);
     }
 }

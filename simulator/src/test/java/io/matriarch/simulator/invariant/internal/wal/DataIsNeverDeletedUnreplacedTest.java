@@ -2,7 +2,6 @@ package io.matriarch.simulator.invariant.internal.wal;
 
 import static io.matriarch.simulator.invariant.Story.A;
 import static io.matriarch.simulator.invariant.Story.B;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
@@ -97,22 +96,13 @@ class DataIsNeverDeletedUnreplacedTest {
     }
 
     @Test
-    void mixedTimelinesAreExemptOnlyRightAfterAReinitOfAStandbyLeader() {
+    void mixedTimelinesAreNeverExempt() {
         var mixed = new Happening.ForksMixed(B, A, new Timeline(2));
+        var onLeader = new Happening.ForksMixed(A, new InstanceId(new ClusterName("pg-other"), 1), new Timeline(2));
+
         leaderIsCloned(false).happens(mixed).violates(RULE, "different histories");
-
-        var story = leaderIsCloned(true).happens(mixed).keeps(RULE);
-        assertThat(story.checkers().excused()).hasSize(1);
-        story.streams(B, A).happens(mixed).violates(RULE, "different histories");
-    }
-
-    @Test
-    void mixedTimelinesOfAnotherClusterAreExemptOnlyOnAStandbyLeader() {
-        var upstream = new InstanceId(new ClusterName("pg-other"), 1);
-        var onLeader = new Happening.ForksMixed(A, upstream, new Timeline(2));
-        var story = Story.ofAWholeCluster().adopts(A, true).happens(onLeader).keeps(RULE);
-        assertThat(story.checkers().excused()).hasSize(1);
-        story.happens(new Happening.ForksMixed(B, upstream, new Timeline(2))).violates(RULE, "different histories");
+        leaderIsCloned(true).happens(mixed).violates(RULE, "different histories");
+        Story.ofAWholeCluster().adopts(A, true).happens(onLeader).violates(RULE, "different histories");
         Story.ofAWholeCluster().happens(onLeader).violates(RULE, "different histories");
     }
 
