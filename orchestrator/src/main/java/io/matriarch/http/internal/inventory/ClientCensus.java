@@ -45,7 +45,7 @@ final class ClientCensus {
 
     private static Optional<List<String>> asyncSubscriptions(ClusterView view) {
         var leader = view.state().leader();
-        if (leader.isEmpty()) {
+        if (leader.isEmpty() || view.live().isEmpty()) {
             return Optional.of(List.of());
         }
         return view.live()
