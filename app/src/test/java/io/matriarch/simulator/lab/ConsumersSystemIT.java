@@ -195,7 +195,7 @@ final class ConsumersSystemIT {
                                 .reversed()
                                 .stream()
                                 .limit(3)
-                                .anyMatch(line -> line.contains("cannot use physical replication slot")));
+                                .anyMatch(line -> line.contains("cannot read from logical replication slot")));
     }
 
     private int events(String ofSlot) {

@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.server.FailoverSlots;
+import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
 import io.matriarch.agent.postgres.internal.server.MemberSettings;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ReplicationSlot;
@@ -37,6 +38,7 @@ public final class SlotCopies implements AutoCloseable {
 
     private static final Duration ANSWER = Duration.ofSeconds(3);
     private static final Duration ADVANCE = Duration.ofMinutes(10);
+    private static final Duration FLAG = Duration.ofSeconds(10);
     private static final int MOST_STATE_BYTES = 4_096;
 
     private static final String SITE_FEEDBACK = """
@@ -69,6 +71,8 @@ public final class SlotCopies implements AutoCloseable {
 
     /** By slot: where the original was when the feedback of its copy had arrived. All catalog rows that are needed from there on are kept. */
     private final SortedMap<String, Lsn> safeFrom = new TreeMap<>();
+
+    private final SortedMap<String, Deadline> flagDue = new TreeMap<>();
 
     /** Since the server was started, feedback has had time to arrive. */
     private final Deadline feedbackDue;
@@ -117,6 +121,7 @@ public final class SlotCopies implements AutoCloseable {
                         slot -> !copies || slot.invalid() || !isOfAUser(slot.name()) || !(managed || slot.failover()));
         ledger.add(originals.keySet());
         failoverSlots.retain(originals.keySet());
+        flagDue.keySet().retainAll(originals.keySet());
         var warnings = new ArrayList<>(frozen(here));
         // During a switch the upstream can be any member of the other site, also one that has no copies.
         if (managed
@@ -276,6 +281,9 @@ public final class SlotCopies implements AutoCloseable {
                             .formatted(name, original.restart().isPresent()));
             return made.toOptional().isPresent() ? "it is being copied" : made.problem();
         }
+        if (awaitsFlag(original, here)) {
+            return "it is being copied";
+        }
         // A copy must not be ahead of the WAL here, so the position is read after the file.
         var state = source.ask(ANSWER, connection -> state(connection, original.name()));
         var after = source.ask(ANSWER, ReplicationSlot::read)
@@ -297,6 +305,19 @@ public final class SlotCopies implements AutoCloseable {
         return ledger.isDeferred(original.name())
                 ? "its copy is loaded at the next restart of this standby (matriarch restart)"
                 : "this standby is about to restart to load its copy";
+    }
+
+    /** A standby cannot set the flag failover, so a copy is better made once the primary's agent has. */
+    private boolean awaitsFlag(ReplicationSlot original, Standby here) {
+        try {
+            return !original.failover()
+                    && !here.syncsItself()
+                    && ConsumerHold.isIn(InheritedConfiguration.text(home.data().resolve("postgresql.conf")))
+                    && !flagDue.computeIfAbsent(original.name(), _ -> Deadline.in(FLAG, ticker))
+                            .hasPassed();
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 
     /** Returns why that failed. */

@@ -128,7 +128,10 @@ public final class SlotWatch implements AutoCloseable {
     private void round(BiConsumer<String, Optional<Condition>> report) {
         try {
             if (server.isRunning() && sql.ask(ANSWER, SlotPoll::read) instanceof Sql.Answer.Value<SlotPoll>(var poll)) {
-                hasConsumers = !poll.logical().isEmpty();
+                // Also one that is still being created.
+                hasConsumers = poll.slots().stream()
+                        .anyMatch(slot ->
+                                !slot.database().isEmpty() && slot.lost().isEmpty());
                 var next = new TreeMap<String, Condition>();
                 conditions(poll).forEach(one -> next.put(one.code() + " " + one.subject(), one));
                 reported.keySet().stream()
