@@ -35,12 +35,13 @@ DCS_SECTIONS = ("etcd3", "etcd", "consul", "zookeeper", "exhibitor", "kubernetes
 CALLBACKS = ("on_start", "on_stop", "on_restart", "on_reload", "on_role_change")
 # Patroni adds their defaults to a member's configuration. The notes take them from its DCS.
 DYNAMIC = (
-    *("ttl", "loop_wait", "retry_timeout", "standby_cluster", "failsafe_mode", "check_timeline", "max_timelines_history"),
+    *("ttl", "loop_wait", "retry_timeout", "standby_cluster", "failsafe_mode", "check_timeline"),
     *("maximum_lag_on_failover", "maximum_lag_on_syncnode", "synchronous_mode", "synchronous_mode_strict"),
     *("synchronous_node_count", "primary_start_timeout", "primary_stop_timeout", "master_start_timeout"),
-    "master_stop_timeout",
+    *("master_stop_timeout", "max_timelines_history"),
 )
-# By section, the keys that carry over, that only say how to reach or start something, or that have a note of their own. A note names any other.
+# By section, the keys that carry over, that only say how to reach or start something, or that have a note of
+# their own. A note names any other.
 KNOWN_KEYS = {
     "": {"name", "scope", "namespace", "restapi", "postgresql", "tags", "bootstrap", "ctl", "watchdog", "log"}
     | {*DCS_SECTIONS, *DYNAMIC},
@@ -267,7 +268,8 @@ def description(config: "Json", dynamic: "Json", members: "list[str]", problems:
     postgresql = config["postgresql"]
     logins = postgresql.get("authentication", {})
     section = next((name for name in DCS_SECTIONS if name in config), "")
-    tags = {key: bool(value) if key in FLAGS and value is not None else value for key, value in (config.get("tags") or {}).items()}
+    declared = config.get("tags") or {}
+    tags = {key: bool(value) if key in FLAGS and value is not None else value for key, value in declared.items()}
     return {
         "name": config["name"],
         "scope": str(config["scope"]),

@@ -137,7 +137,7 @@ final class ConsumersSystemIT {
     private void failOver(int round, int lagging) throws InterruptedException {
         site.awaitStandbys();
         int old = site.primaries().getFirst();
-        lab.await("copies of the slots on both standbys", this::isReady);
+        awaitCopies(round);
         var senders = site.sql(
                 old,
                 "select string_agg(pid::text, ' ') from (select pid from pg_stat_replication where sync_state = 'quorum' limit %d) s"
@@ -155,6 +155,16 @@ final class ConsumersSystemIT {
                 .isEmpty();
         inShop("create table filler as select generate_series(1, 20000); drop table filler");
         lab.boot(old);
+    }
+
+    private void awaitCopies(int round) throws InterruptedException {
+        try {
+            lab.await("copies of the slots on both standbys before failover " + round, this::isReady);
+        } catch (AssertionError e) {
+            System.out.println(site.run("risk", site.name()) + site.run("events", site.name()));
+            site.hosts().forEach(host -> System.out.println(site.sql(host, "table pg_replication_slots")));
+            throw e;
+        }
     }
 
     private boolean isReady() {
