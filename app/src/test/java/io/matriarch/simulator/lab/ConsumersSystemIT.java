@@ -51,6 +51,9 @@ final class ConsumersSystemIT {
         for (var round = 1; round <= FAILOVERS; round++) {
             failOver(round, round % 3 == 0 ? 1 : 2);
             awaitEqualRows();
+            // Debezium confirms a transaction with the next one. A slot that stays behind two promotions is named.
+            assertThat(inShop("insert into orders values (%d)".formatted(round))).isEmpty();
+            awaitEqualRows();
         }
 
         assertThat(site.run("events", site.name())).doesNotContain("consumer of slot");
