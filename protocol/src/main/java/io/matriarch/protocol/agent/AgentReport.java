@@ -5,6 +5,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.clock.OnClockCorrection;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.site.SiteReport;
@@ -39,6 +40,7 @@ import java.util.Optional;
  * @param conditions the {@code troubles} with their codes; absent if there are none, and from 0.4.0. Read them with {@link Condition#in}
  * @param lagging on a primary that is not strict, the standbys that must not be synchronous: they do not keep up, or have not for long enough
  */
+@OnClockCorrection(OnClockCorrection.Rule.STAYS)
 public record AgentReport(
         long sequence,
         InstanceId instance,

@@ -3,6 +3,7 @@ package io.matriarch.protocol.cluster;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.internal.catalog.CatalogState;
+import io.matriarch.protocol.internal.clock.OnClockCorrection;
 import io.matriarch.protocol.internal.discard.FoundHistory;
 import java.time.Instant;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param pending true from {@link JournalOutdated} until {@link ClusterAdopted}
  * @param replacesUntil the hosts' configurations issued up to then may be replaced, although this journal has not issued them
  */
+@OnClockCorrection(OnClockCorrection.Rule.STAYS)
 public record Adoption(
         boolean pending,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> replacesUntil) {

@@ -3,6 +3,7 @@ package io.matriarch.protocol.cluster;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.IntegrityState;
+import io.matriarch.protocol.internal.clock.OnClockCorrection;
 import io.matriarch.protocol.internal.disk.DiskStep;
 import io.matriarch.protocol.internal.host.HostState;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -27,7 +28,10 @@ public record InstanceState(
         Optional<InstanceTask> task,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> lastRebuild,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<IntegrityState> integrity,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> lastDiskStep,
+
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) @OnClockCorrection(OnClockCorrection.Rule.STAYS)
+        Optional<Instant> lastDiskStep,
+
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HostState> host) {
 
     /** Without anything known of its host. */

@@ -3,6 +3,7 @@ package io.matriarch.protocol.internal;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.internal.clock.OnClockCorrection;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
 import java.time.Instant;
@@ -50,7 +51,11 @@ public record IntegrityState(
     public record RunningJob(SideJob job, Optional<OpenBranch> open) {}
 
     /** Where a branch listens, and until when. */
-    public record OpenBranch(int port, Instant expiresAt) {}
+    public record OpenBranch(
+            int port,
+
+            @OnClockCorrection(OnClockCorrection.Rule.NEVER_MOVES_BACK)
+            Instant expiresAt) {}
 
     /** A drill that has ended. */
     public record DrillRecord(boolean oldest, int repository, JobResult result, Instant at) {}

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.Require;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.internal.clock.OnClockCorrection;
 import io.matriarch.protocol.internal.defaults.DefaultParameters;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
  * @param safeguard whether {@code remove --delete-data} and the drop of a database or schema are refused ({@code pg_safeguard}); absent when nothing is declared about it
  * @param named the declared values of {@link NamedSetting}s by key; absent when there are none
  */
+@OnClockCorrection(OnClockCorrection.Rule.STAYS)
 public record ClusterSettings(
         Duration rto,
         long rpoBytes,

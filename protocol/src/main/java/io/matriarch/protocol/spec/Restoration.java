@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.Require;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.clock.OnClockCorrection;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param exclusive whether to stop just before the time, the position or the transaction
  * @param acceptsInvalid true if a database may be invalid at the target; absent otherwise
  */
+@OnClockCorrection(OnClockCorrection.Rule.STAYS)
 public record Restoration(
         RecoveryTarget target,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> backup,

@@ -5,6 +5,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogChanged;
 import io.matriarch.protocol.event.CatalogRepaired;
+import io.matriarch.protocol.internal.clock.OnClockCorrection;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param order the generation that is open
  * @param lastRepair identifies the last {@link CatalogReport.Repair} that is recorded
  */
+@OnClockCorrection(OnClockCorrection.Rule.STAYS)
 public record CatalogState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogOrder> order,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> lastRepair) {

@@ -1,5 +1,7 @@
 package io.matriarch.protocol.internal.clock;
 
+import io.matriarch.protocol.internal.clock.OnClockCorrection.Rule;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,61 +16,52 @@ import java.util.stream.Stream;
 
 /**
  * The times that a decider has taken from its own clock, in a state or in observations (docs/adr/0055-a-corrected-clock-is-an-event.md). They
- * are found by reflection, so that a new one is included unless it is named here.
+ * are found by reflection, so that a new one is included unless it has {@link OnClockCorrection}.
  */
 public final class RecordedTimes {
 
-    /** Dates that a user has chosen, times of other hosts, and times that serve as identifiers. */
-    private static final List<String> FIXED = List.of(
-            "ClusterSettings",
-            "Restoration",
-            "Schedule",
-            "Adoption",
-            "CatalogState",
-            "AgentReport",
-            "InstanceState.lastDiskStep");
+    /** Gets each time that may move, and whether it may also move back. */
+    private final BiFunction<Instant, Boolean, Instant> replace;
 
-    /** It may date from before the clock was fast, so it never moves back. */
-    private static final String IN_THE_FUTURE = "OpenBranch.expiresAt";
-
-    private final BiFunction<String, Instant, Instant> replace;
-
-    private RecordedTimes(BiFunction<String, Instant, Instant> replace) {
+    private RecordedTimes(BiFunction<Instant, Boolean, Instant> replace) {
         this.replace = replace;
     }
 
     public static <T extends Record> T shifted(Class<T> type, T value, Duration by) {
-        return type.cast(new RecordedTimes(
-                        (field, time) -> field.equals(IN_THE_FUTURE) && by.isNegative() ? time : time.plus(by))
-                .in("", value));
+        return type.cast(new RecordedTimes((time, movesBack) -> movesBack || !by.isNegative() ? time.plus(by) : time)
+                .in(value, true));
     }
 
     /** {@link Instant#MIN} if there is none. */
     public static Instant latest(Record value) {
         var times = new ArrayList<>(List.of(Instant.MIN));
-        var _ = new RecordedTimes((field, time) -> {
-                    times.add(field.equals(IN_THE_FUTURE) ? Instant.MIN : time);
+        var _ = new RecordedTimes((time, movesBack) -> {
+                    times.add(movesBack ? time : Instant.MIN);
                     return time;
                 })
-                .in("", value);
+                .in(value, true);
         return Collections.max(times);
     }
 
-    private Object in(String field, Object value) {
+    private Object in(Object value, boolean movesBack) {
         return switch (value) {
             case Instant time
-            when !FIXED.contains(field) && !time.equals(Instant.MIN) && !time.equals(Instant.MAX) ->
-                replace.apply(field, time);
-            case Optional<?> optional -> optional.map(one -> in(field, one));
-            case List<?> list -> list.stream().map(one -> in(field, one)).toList();
+            when !time.equals(Instant.MIN) && !time.equals(Instant.MAX) -> replace.apply(time, movesBack);
+            case Optional<?> optional -> optional.map(one -> in(one, movesBack));
+            case List<?> list -> list.stream().map(one -> in(one, movesBack)).toList();
             case SortedMap<?, ?> map -> {
                 var copy = new TreeMap<Object, Object>(map);
-                copy.replaceAll((_, one) -> in(field, one));
+                copy.replaceAll((_, one) -> in(one, movesBack));
                 yield copy;
             }
-            case Record record when !FIXED.contains(record.getClass().getSimpleName()) -> in(record);
+            case Record record when !has(record.getClass(), Rule.STAYS) -> in(record);
             default -> value;
         };
+    }
+
+    private static boolean has(AnnotatedElement element, Rule rule) {
+        var mark = element.getAnnotation(OnClockCorrection.class);
+        return mark != null && mark.value() == rule;
     }
 
     private Object in(Record record) {
@@ -78,8 +71,9 @@ public final class RecordedTimes {
             var before = new ArrayList<Object>();
             var after = new ArrayList<Object>();
             for (var component : components) {
-                before.add(component.getAccessor().invoke(record));
-                after.add(in(type.getSimpleName() + "." + component.getName(), before.getLast()));
+                var value = component.getAccessor().invoke(record);
+                before.add(value);
+                after.add(has(component, Rule.STAYS) ? value : in(value, !has(component, Rule.NEVER_MOVES_BACK)));
             }
             return after.equals(before)
                     ? record
