@@ -179,12 +179,12 @@ final class ReleasedFormatsTest {
         assertThat(FrozenPrimary.isShownBy(report.postgres())).isTrue();
     }
 
-    private static JournalConfig journalIn(Path directory) {
+    static JournalConfig journalIn(Path directory) {
         return JournalConfig.inFile(directory.resolve("journal"));
     }
 
     /** Returns the path of a configuration for a journal in {@code directory}, which gets the key of that format. */
-    private static String configure(Path directory, String format) throws IOException {
+    static String configure(Path directory, String format) throws IOException {
         var key = Files.copy(FILES.resolve(format).resolve("journal.key"), directory.resolve("journal.key"));
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
         var text =
@@ -192,14 +192,14 @@ final class ReleasedFormatsTest {
         return Files.writeString(directory.resolve("matriarch.conf"), text).toString();
     }
 
-    private static void assertLosesNothing(String json, Class<?> type) throws IOException {
+    static void assertLosesNothing(String json, Class<?> type) throws IOException {
         var again = AgentJson.write(AgentJson.read(json, type));
         assertThat(values("", JSON.readTree(again)))
                 .containsAll(values("", JSON.readTree(json)).toList());
     }
 
     /** Each value with its path. A later version may add others. */
-    private static Stream<String> values(String path, JsonNode node) {
+    static Stream<String> values(String path, JsonNode node) {
         if (node.isArray()) {
             return node.valueStream().flatMap(element -> values(path + "[]", element));
         }
@@ -208,7 +208,7 @@ final class ReleasedFormatsTest {
                 : Stream.of(path + " = " + node);
     }
 
-    private static String run(String... arguments) {
+    static String run(String... arguments) {
         var text = new StringWriter();
         var writer = new PrintWriter(text);
         var exitCode = Main.run(new Shell(writer, writer, Map.of(), Ticker.system(), Sleeper.system()), arguments);

@@ -52,7 +52,8 @@ final class ConsumersSystemIT {
             failOver(round, round % 3 == 0 ? 1 : 2);
             awaitEqualRows();
             // Debezium confirms a transaction with the next one. A slot that stays behind two promotions is named.
-            assertThat(inShop("insert into orders values (%d)".formatted(round))).isEmpty();
+            assertThat(inShop("insert into orders values (%d)".formatted(round)))
+                    .isEmpty();
             awaitEqualRows();
         }
 
