@@ -74,13 +74,7 @@ public sealed interface Action {
     record CancelJob(OperationId operation, Optional<Long> running) implements Action {}
 
     /** Take a backup of the server. */
-    record Backup(long id, ServerSettings settings, BackupType type, boolean takesOver) implements Action {
-
-        /** Into repositories that the cluster owns already. */
-        public Backup(long id, ServerSettings settings, BackupType type) {
-            this(id, settings, type, false);
-        }
-    }
+    record Backup(long id, ServerSettings settings, BackupType type, boolean takesOver) implements Action {}
 
     /** Make data of another time from a backup, beside the server. */
     record Restore(long id, ServerSettings settings, OperationId operation, Restoration restoration)
@@ -108,13 +102,7 @@ public sealed interface Action {
     record HangUp(long channel) implements Action {}
 
     /** Look what of the inside of the server somebody has changed by hand, and answer that channel. */
-    record FindDrift(long channel, long question, List<CatalogObject> drops) implements Action {
-
-        /** For a plan that drops nothing. */
-        public FindDrift(long channel, long question) {
-            this(channel, question, List.of());
-        }
-    }
+    record FindDrift(long channel, long question, List<CatalogObject> drops) implements Action {}
 
     /** Tell every channel. */
     record Tell(AgentReport report) implements Action {}

@@ -9,12 +9,7 @@ import io.matriarch.protocol.id.Epoch;
 public sealed interface LeaseCall {
 
     /** Take the key for that epoch, and what goes with it in quorum mode. */
-    record Acquire(Epoch epoch, Claim claim) implements LeaseCall {
-        /** With nobody's acknowledgements. */
-        public Acquire(Epoch epoch) {
-            this(epoch, Claim.PLAIN);
-        }
-    }
+    record Acquire(Epoch epoch, Claim claim) implements LeaseCall {}
 
     /** Record other standbys, if what is recorded is still what was seen at that revision. */
     record RecordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision) implements LeaseCall {}

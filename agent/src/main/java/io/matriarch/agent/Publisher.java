@@ -14,7 +14,6 @@ import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.lease.LeaderLease.Publication;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.RestReply;
 import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
@@ -66,13 +65,9 @@ final class Publisher {
     /**
      * @param walDirectory pg_wal, where the timeline history files are
      * @param threads for calls that block
-     * @param hearing told whether etcd takes anything, when that changes; at the beginning it is taken for granted
+     * @param hearing told when etcd stops or resumes accepting writes
+     * @param orchestrator records the writes of others that are undone
      */
-    Publisher(LeaderLease lease, Path walDirectory, Executor threads, InstantSource clock, Consumer<Boolean> hearing) {
-        this(lease, walDirectory, threads, clock, hearing, (_, _) -> RestReply.of(RestReply.Status.UNAVAILABLE, ""));
-    }
-
-    /** @param orchestrator records the writes of others that are undone */
     Publisher(
             LeaderLease lease,
             Path walDirectory,

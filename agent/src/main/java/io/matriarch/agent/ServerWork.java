@@ -98,11 +98,6 @@ public sealed interface ServerWork {
 
     record AssessDiscard(Upstream upstream, DiscardRule.Grounds grounds) implements OnStorage {
 
-        /** For an agent that remembers no leader, outside a reinit. */
-        public AssessDiscard(Upstream upstream, Optional<RecordedHistory> history) {
-            this(upstream, new DiscardRule.Grounds(history, Optional.empty(), false));
-        }
-
         public Optional<RecordedHistory> history() {
             return grounds.history();
         }

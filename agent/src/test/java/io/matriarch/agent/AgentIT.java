@@ -493,7 +493,8 @@ class AgentIT {
                         new Epoch(2),
                         false,
                         Optional.of(system),
-                        stopped.postgres().position())));
+                        stopped.postgres().position(),
+                        Optional.empty())));
         two.channel().awaitReport(LIMIT, AgentIT::leads);
         assertThat(two.accepts("INSERT INTO t VALUES (1)")).isTrue();
         one.channel().say(new ToAgent.Assign(follow(2, two, true, system)));
@@ -525,8 +526,8 @@ class AgentIT {
                                 && report.postgres().isStopped());
         two.start();
         two.channel()
-                .say(new ToAgent.Assign(
-                        new Assignment.Lead(new Epoch(2), false, Optional.of(system), Optional.empty())));
+                .say(new ToAgent.Assign(new Assignment.Lead(
+                        new Epoch(2), false, Optional.of(system), Optional.empty(), Optional.empty())));
         two.channel().awaitReport(LIMIT, AgentIT::leads);
         one.channel().say(new ToAgent.Assign(follow(2, two, true, system)));
         one.channel().awaitReport(LIMIT, AgentIT::streams);

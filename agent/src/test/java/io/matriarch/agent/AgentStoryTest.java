@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.lease.LeaderLease.Acquisition;
+import io.matriarch.lease.LeaderLease.Claim;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class AgentStoryTest {
 
     @Test
     void saysWhyTheLeaderKeyWasNotTaken() {
-        var asked = new LeaseCall.Acquire(new Epoch(5));
+        var asked = new LeaseCall.Acquire(new Epoch(5), Claim.PLAIN);
         assertThat(AgentStory.of(asked, new LeaseAnswer.Acquired(new Acquisition.HeldBy("pg-test-1"))))
                 .isEqualTo("acquiring leader key, epoch 5: refused, held by pg-test-1");
     }

@@ -276,15 +276,16 @@ final class AgentWorld {
     }
 
     static Assignment.Lead lead(long epoch) {
-        return new Assignment.Lead(new Epoch(epoch), false, Optional.of(SYSTEM), Optional.empty());
+        return new Assignment.Lead(new Epoch(epoch), false, Optional.of(SYSTEM), Optional.empty(), Optional.empty());
     }
 
     static Assignment bootstrap(long epoch) {
-        return new Assignment.Lead(new Epoch(epoch), true, Optional.empty(), Optional.empty());
+        return new Assignment.Lead(new Epoch(epoch), true, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     static Assignment leadNotBefore(long epoch, long lsn) {
-        return new Assignment.Lead(new Epoch(epoch), false, Optional.of(SYSTEM), Optional.of(new Lsn(lsn)));
+        return new Assignment.Lead(
+                new Epoch(epoch), false, Optional.of(SYSTEM), Optional.of(new Lsn(lsn)), Optional.empty());
     }
 
     /** Lead in quorum mode. */

@@ -30,7 +30,7 @@ final class FakeLease implements LeaderLease {
         granted = ttl;
         var handle = new LeaseHandle(last, epoch);
         held = Optional.of(handle);
-        return new Acquisition.Taken(handle);
+        return new Acquisition.Taken(handle, Optional.empty());
     }
 
     @Override

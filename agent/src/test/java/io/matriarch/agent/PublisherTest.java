@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.agent.RestReply;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
@@ -65,7 +66,13 @@ class PublisherTest {
                 Duration.ZERO,
                 Optional.empty(),
                 new TreeMap<>(Map.of("history", "[" + EARLIER + "]"))));
-        var publisher = new Publisher(lease, wal, Runnable::run, InstantSource.system(), _ -> {});
+        var publisher = new Publisher(
+                lease,
+                wal,
+                Runnable::run,
+                InstantSource.system(),
+                _ -> {},
+                (_, _) -> RestReply.of(RestReply.Status.UNAVAILABLE, ""));
         var leader = Optional.of(new LeaseHandle(1, new Epoch(3)));
 
         publisher.publish(report(ServerRole.STANDBY, 2), leader, CONFIG);

@@ -464,7 +464,8 @@ class CommandLineTest {
                 api.clusters.accepted(name, OPERATION, new RolloutStarted(OPERATION, List.of("work_mem"), START)));
         whileItWaits = once(() -> api.clusters.append(
                 new ClusterName("pg-new"),
-                new RolloutAbandoned(OPERATION, "work_mem = 'a lot' is refused", START.plusSeconds(1))));
+                new RolloutAbandoned(
+                        OPERATION, "work_mem = 'a lot' is refused", Optional.empty(), START.plusSeconds(1))));
         var result = matriarch("apply", inventory().toString());
         assertThat(result.out()).contains("applying parameter changes to all instances: work_mem");
         assertThat(result.exitCode()).isEqualTo(1);

@@ -51,7 +51,7 @@ final class ReleaseCapture {
         var format = Integer.parseInt(arguments[1]);
         var defaults = ClusterSettings.defaults();
         var quorum = defaults.withBounds(defaults.rto(), 0);
-        try (var lab = Lab.build(jar, new Net("mxcap", "10.97.77"), quorum, 3, Time.real(), System.out::println)) {
+        try (var lab = Lab.build(jar, new Net("mxcap", "10.97.77"), quorum, 3, Time.real(), IO::println)) {
             var capture = new ReleaseCapture(lab, Path.of("app/src/test/resources/released/format-" + format, "lab"));
             capture.rewindThePrimary();
             lab.orchestrator().kill();
@@ -73,7 +73,8 @@ final class ReleaseCapture {
         var old = lab.hosts().getFirst();
         awaitSynchronousStandbys();
         old.cut(true);
-        old.ask("set synchronous_commit = local; create table lost as select 1").orElseThrow();
+        var _ = old.ask("set synchronous_commit = local; create table lost as select 1")
+                .orElseThrow();
         old.crash();
         await("the failover", () -> !primaries().isEmpty());
         old.cut(false);

@@ -4,7 +4,6 @@ import static io.matriarch.cli.ReleasedFormatsTest.assertLosesNothing;
 import static io.matriarch.cli.ReleasedFormatsTest.configure;
 import static io.matriarch.cli.ReleasedFormatsTest.journalIn;
 import static io.matriarch.cli.ReleasedFormatsTest.run;
-import static io.matriarch.cli.ReleasedFormatsTest.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -31,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
+import java.util.Objects;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,7 +110,8 @@ final class ReleasedLabsTest {
                     .hasSizeGreaterThan(1)
                     .allSatisfy(file -> assertLosesNothing(
                             Files.readString(file),
-                            NODE_FILES.get(file.getFileName().toString())));
+                            Objects.requireNonNull(
+                                    NODE_FILES.get(file.getFileName().toString()))));
         }
     }
 
@@ -146,8 +147,8 @@ final class ReleasedLabsTest {
         for (var number = 1; number <= end.entries(); number++) {
             var text = etcd.get(DECIDER.entry(number)).asText();
             var entry = DeciderKeys.parseEntry(text).orElseThrow();
-            assertThat(values("", JSON.readTree(AgentJson.write(entry))))
-                    .containsAll(values("", JSON.readTree(text))
+            assertThat(ReleasedFormatsTest.values("", JSON.readTree(AgentJson.write(entry))))
+                    .containsAll(ReleasedFormatsTest.values("", JSON.readTree(text))
                             .filter(value -> !value.startsWith(".events[].event = "))
                             .toList());
             for (var event : entry.events()) {

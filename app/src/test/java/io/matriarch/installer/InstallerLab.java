@@ -107,7 +107,7 @@ final class InstallerLab implements AutoCloseable {
 
     void startOrchestrator() {
         start("server", java("server", "--config", "matriarch.conf"));
-        await(new Api(URI.create("http://" + server), new ClusterName("any"))::isReady);
+        await(new Api(URI.create("http://" + server), new ClusterName("any"), "")::isReady);
     }
 
     TestHosts.Result matriarch(String... arguments) {

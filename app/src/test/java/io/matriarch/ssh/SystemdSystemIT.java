@@ -82,7 +82,7 @@ final class SystemdSystemIT {
                 }
                 """.formatted(
                         http, freePort(), etcd, hosts.adminKey(), hosts.knownHosts()));
-        api = new Api(URI.create("http://127.0.0.1:" + http), CLUSTER);
+        api = new Api(URI.create("http://127.0.0.1:" + http), CLUSTER, "");
         startOrchestrator();
         api.apply("inventory.yml", """
                 all:

@@ -79,49 +79,8 @@ public record ClusterView(
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerVersion> version,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerVersion> installedVersion) {
 
-        /** Without versions. */
-        public Row(
-                InstanceId instance,
-                NodeAddress host,
-                int port,
-                String role,
-                String state,
-                Optional<Timeline> timeline,
-                Optional<Long> lagBytes,
-                Epoch epoch,
-                Optional<String> note,
-                List<String> advice) {
-            this(
-                    instance,
-                    host,
-                    port,
-                    role,
-                    state,
-                    timeline,
-                    lagBytes,
-                    epoch,
-                    note,
-                    advice,
-                    Optional.empty(),
-                    Optional.empty());
-        }
-
         public Row {
             advice = List.copyOf(advice);
-        }
-
-        /** Without advice. */
-        public Row(
-                InstanceId instance,
-                NodeAddress host,
-                int port,
-                String role,
-                String state,
-                Optional<Timeline> timeline,
-                Optional<Long> lagBytes,
-                Epoch epoch,
-                Optional<String> note) {
-            this(instance, host, port, role, state, timeline, lagBytes, epoch, note, List.of());
         }
     }
 }

@@ -47,41 +47,9 @@ public record LiveInputs(
         replication = List.copyOf(replication);
     }
 
-    /** Without typed conditions. */
-    public LiveInputs(
-            Instant at,
-            Observed observed,
-            List<PostgresReport.StandbyLink> replication,
-            Optional<Refusal> refusal,
-            Optional<List<String>> conditions,
-            Optional<SortedMap<InstanceId, DiskReport>> disks,
-            Optional<SiteStatus> site,
-            Optional<SortedMap<InstanceId, ClientsReport>> clients,
-            Optional<SortedMap<InstanceId, HostAge>> ages) {
-        this(at, observed, replication, refusal, conditions, disks, site, clients, ages, Optional.empty());
-    }
-
     /** What the agent of that instance reports, if it is reachable. */
     public List<Condition> conditionsOf(InstanceId id) {
         return reported.map(all -> all.get(id)).orElse(List.of());
-    }
-
-    /** Without the reports on clients. */
-    public LiveInputs(
-            Instant at,
-            Observed observed,
-            List<PostgresReport.StandbyLink> replication,
-            Optional<Refusal> refusal,
-            Optional<List<String>> conditions,
-            Optional<SortedMap<InstanceId, DiskReport>> disks,
-            Optional<SiteStatus> site) {
-        this(at, observed, replication, refusal, conditions, disks, site, Optional.empty(), Optional.empty());
-    }
-
-    /** Without conditions and disks. */
-    public LiveInputs(
-            Instant at, Observed observed, List<PostgresReport.StandbyLink> replication, Optional<Refusal> refusal) {
-        this(at, observed, replication, refusal, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Those of a cluster with that state and those observations. */

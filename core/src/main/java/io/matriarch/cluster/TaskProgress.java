@@ -23,10 +23,6 @@ final class TaskProgress {
 
     private TaskProgress() {}
 
-    static List<ClusterEvent> events(ClusterState state, Observations seen, Instant now) {
-        return events(state, seen, now, _ -> true);
-    }
-
     static List<ClusterEvent> events(
             ClusterState state, Observations seen, Instant now, Predicate<InstanceTask> which) {
         var events = new ArrayList<ClusterEvent>();

@@ -281,14 +281,6 @@ public record NodeView(
                 : 0;
     }
 
-    /** The end of the WAL that it had at {@code moment}, when that is not long ago. */
-    public Optional<Lsn> positionAt(Instant moment) {
-        return trail.stream()
-                .filter(mark -> !mark.at().isAfter(moment))
-                .reduce((_, later) -> later)
-                .map(Mark::end);
-    }
-
     /** Whether its last report, which may be old, showed a running standby. */
     public boolean isRunningStandby() {
         return postgres()

@@ -73,11 +73,6 @@ public interface LeaderWatch extends AutoCloseable {
             public Held(String holder, Epoch epoch, long revision, Optional<StoredStandbys> standbys) {
                 this(holder, epoch, revision, standbys, 0);
             }
-
-            /** With no standbys recorded. */
-            public Held(String holder, Epoch epoch, long revision) {
-                this(holder, epoch, revision, Optional.empty());
-            }
         }
 
         /**

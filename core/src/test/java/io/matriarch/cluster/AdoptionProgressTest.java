@@ -87,7 +87,7 @@ final class AdoptionProgressTest {
                         "etcd records epoch 4, acquired by pg-test-2; the journal ends at epoch 0",
                         "the leader key is held by pg-test-2 at etcd revision 9");
         assertThat(Assignments.of(state, instance(2)))
-                .contains(new Assignment.Lead(FOURTH, false, Optional.of(SYSTEM), Optional.empty())
+                .contains(new Assignment.Lead(FOURTH, false, Optional.of(SYSTEM), Optional.empty(), Optional.empty())
                         .continuing(Optional.of(RecordedHistory.of(new Timeline(4), GivenUp.nothing(SYSTEM)))));
         assertThat(state.replacesUntil()).contains(now);
     }
@@ -530,7 +530,7 @@ final class AdoptionProgressTest {
     }
 
     private static LeaderKey held(int seq, Epoch epoch) {
-        return new LeaderKey.Held(instance(seq).value(), epoch, 9);
+        return new LeaderKey.Held(instance(seq).value(), epoch, 9, Optional.empty());
     }
 
     private static LeaderKey released(int seq) {

@@ -40,20 +40,20 @@ class ChangeProgressTest {
     @Test
     void nobodyIsToldBeforeTheLeaderWasHeard() {
         assertThat(mayBeTold(A_MOMENT_LATER)).isFalse();
-        etcdSays(new LeaderKey.Held(instance(1).value(), new Epoch(1), 7));
+        etcdSays(new LeaderKey.Held(instance(1).value(), new Epoch(1), 7, Optional.empty()));
         assertThat(mayBeTold(A_MOMENT_LATER)).isFalse();
     }
 
     @Test
     void allAreToldOnceTheLeaderSaysThatItIsDown() {
-        etcdSays(new LeaderKey.Held(instance(1).value(), new Epoch(1), 7));
+        etcdSays(new LeaderKey.Held(instance(1).value(), new Epoch(1), 7, Optional.empty()));
         heard(scene.downAt(1, "0/3000500"));
         assertThat(mayBeTold(A_MOMENT_LATER)).isTrue();
     }
 
     @Test
     void nobodyIsToldOfAFailoverWhoseLeaderIsBack() {
-        etcdSays(new LeaderKey.Held(instance(1).value(), new Epoch(1), 7));
+        etcdSays(new LeaderKey.Held(instance(1).value(), new Epoch(1), 7, Optional.empty()));
         heard(scene.backAt(1, "0/3000500"));
         assertThat(mayBeTold(A_MOMENT_LATER)).isFalse();
     }

@@ -101,7 +101,8 @@ class ClusterReactionsTest {
         var scene = withEmptyHosts(aDeclaredCluster().leaseRunsOut()).react();
         assertThat(scene.recorded()).singleElement().isInstanceOf(BootstrapStarted.class);
         assertThat(Assignments.of(scene.state(), instance(1)))
-                .contains(new Assignment.Lead(new Epoch(1), true, Optional.empty(), Optional.empty()));
+                .contains(
+                        new Assignment.Lead(new Epoch(1), true, Optional.empty(), Optional.empty(), Optional.empty()));
         assertThat(Assignments.of(scene.state(), instance(2))).isEmpty();
     }
 
@@ -155,7 +156,11 @@ class ClusterReactionsTest {
         var scene = crashedWithACompleteStandby().react();
         assertThat(Assignments.of(scene.state(), instance(2)))
                 .contains(new Assignment.Lead(
-                        new Epoch(2), false, scene.state().system(), Optional.of(Lsn.parse("0/3000500"))));
+                        new Epoch(2),
+                        false,
+                        scene.state().system(),
+                        Optional.of(Lsn.parse("0/3000500")),
+                        Optional.empty()));
         assertThat(Assignments.of(scene.state(), instance(1)))
                 .hasValueSatisfying(assignment -> assertThat(assignment)
                         .isInstanceOfSatisfying(Assignment.Follow.class, follow -> {
@@ -318,6 +323,9 @@ class ClusterReactionsTest {
                         begun,
                         List.of(),
                         List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
                         begun));
@@ -729,7 +737,11 @@ class ClusterReactionsTest {
         assertThat(scene.recorded()).last().isInstanceOf(SwitchoverLeaderStopped.class);
         assertThat(Assignments.of(scene.state(), instance(3)))
                 .contains(new Assignment.Lead(
-                        new Epoch(2), false, scene.state().system(), Optional.of(Lsn.parse("0/3000700"))));
+                        new Epoch(2),
+                        false,
+                        scene.state().system(),
+                        Optional.of(Lsn.parse("0/3000700")),
+                        Optional.empty()));
         assertThat(Assignments.of(scene.state(), instance(2)))
                 .hasValueSatisfying(told -> follows(told, 3))
                 .hasValueSatisfying(told -> assertThat(((Assignment.Follow) told).shared())

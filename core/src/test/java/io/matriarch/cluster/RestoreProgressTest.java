@@ -166,7 +166,7 @@ class RestoreProgressTest {
                 .operation();
         scene.agentVanishes(1).leaseRunsOut().workEnded(2, restore, Optional.empty());
 
-        assertThat(TaskProgress.events(scene.state(), scene.seen(), scene.now()))
+        assertThat(TaskProgress.events(scene.state(), scene.seen(), scene.now(), _ -> true))
                 .singleElement()
                 .isInstanceOfSatisfying(
                         InstanceTaskFailed.class,

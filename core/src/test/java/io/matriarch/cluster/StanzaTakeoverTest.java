@@ -27,7 +27,8 @@ class StanzaTakeoverTest {
             new ClusterCommand.Backup(BackupType.FULL, Optional.of("its WAL is a day old"));
 
     private static ClusterSettings copy(boolean archive) {
-        var origin = new Origin(Scene.CLUSTER, Restoration.to(new RecoveryTarget.EndOfWal()), Optional.of(archive));
+        var origin = new Origin(
+                Scene.CLUSTER, Restoration.to(new RecoveryTarget.EndOfWal()), Optional.of(archive), Optional.empty());
         return Scene.declaration()
                 .settings()
                 .withPeriphery(Periphery.NONE.withBackups(Optional.of(BackupSpec.LOCAL)))

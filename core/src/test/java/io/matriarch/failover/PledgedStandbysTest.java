@@ -196,6 +196,11 @@ class PledgedStandbysTest {
                         AT,
                         List.of(),
                         List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
                         AT))
                 .happened(new FailoverAbandoned(
                         new OperationId("failover"), new Epoch(2), instance(2), "it did not lead", AT));

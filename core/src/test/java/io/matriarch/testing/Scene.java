@@ -282,7 +282,7 @@ public final class Scene {
     }
 
     public Scene leaderKeyHeldBy(int seq, Epoch epoch) {
-        seen = seen.keySeen(new LeaderKey.Held(instance(seq).value(), epoch, 7), now);
+        seen = seen.keySeen(new LeaderKey.Held(instance(seq).value(), epoch, 7, Optional.empty()), now);
         return this;
     }
 

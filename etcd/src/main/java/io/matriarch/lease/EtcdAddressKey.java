@@ -52,11 +52,6 @@ public final class EtcdAddressKey implements AddressKey {
     }
 
     /** In an external etcd the key is below the cluster's prefix, to which its user may be confined. */
-    public static EtcdAddressKey of(AgentConfig config, EtcdAdmission admission, Ticker ticker) {
-        return of(config, config.etcdEndpoints(), admission, ticker);
-    }
-
-    /** The same with other endpoints than those of {@code config}. */
     public static EtcdAddressKey of(
             AgentConfig config, List<String> endpoints, EtcdAdmission admission, Ticker ticker) {
         var namespace = config.settings().namespace();

@@ -1,7 +1,6 @@
 package io.matriarch.lease;
 
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.id.InstanceId;
 
 /**
  * Where the keys of one cluster are: Patroni's layout, and our {@code epoch} beside it.
@@ -34,11 +33,6 @@ public record LeaderKeys(String prefix) {
     /** The name of the primary while its standbys may lag by more than {@code pg_rpo}, else empty; bound to no lease. */
     public String ahead() {
         return prefix + "ahead";
-    }
-
-    /** What one member says of itself. */
-    String member(InstanceId instance) {
-        return member(instance.value());
     }
 
     /** By the member's {@code patroni_name}. */

@@ -129,10 +129,6 @@ public interface LeaderLease extends AutoCloseable {
             public Taken(LeaseHandle lease, Optional<StoredStandbys> standbys) {
                 this(lease, standbys, false);
             }
-            /** With no standbys recorded. */
-            public Taken(LeaseHandle lease) {
-                this(lease, Optional.empty());
-            }
         }
 
         /** The old leader has had other standbys since the pledges were counted. */

@@ -32,11 +32,6 @@ public record LeaderSnapshot(
      */
     public record Stored(String value, long modRevision, long leaseId) {}
 
-    /** Without the key {@code ahead}. */
-    public LeaderSnapshot(Optional<Stored> leader, Optional<Stored> epoch, Optional<Stored> standbys, long revision) {
-        this(leader, epoch, standbys, revision, Optional.empty());
-    }
-
     /** The primary that has recorded that its standbys may lag by more than {@code pg_rpo}. */
     Optional<String> primaryAhead() {
         return ahead.map(Stored::value).filter(name -> !name.isEmpty());

@@ -26,10 +26,6 @@ public final class StandbyKey {
 
     private StandbyKey() {}
 
-    static String text(StandbyRecord record, String leader) {
-        return text(record, leader, MemberNames.NONE);
-    }
-
     /** Where members have other names, Patroni's field has those, and {@code instances} the ids. */
     static String text(StandbyRecord record, String leader, MemberNames names) {
         var root = JSON.createObjectNode();

@@ -23,7 +23,7 @@ class EtcdNamesTest {
 
         assertThat(keys.leader()).isEqualTo("/pg/pg-test/leader");
         assertThat(keys.epoch()).isEqualTo("/pg/pg-test/epoch");
-        assertThat(keys.member(InstanceId.parse("pg-test-1"))).isEqualTo("/pg/pg-test/members/pg-test-1");
+        assertThat(keys.member(InstanceId.parse("pg-test-1").value())).isEqualTo("/pg/pg-test/members/pg-test-1");
         assertThat(keys.named("status")).isEqualTo("/pg/pg-test/status");
     }
 

@@ -194,7 +194,11 @@ class LeadershipRuleTest {
 
     private static LeaderSnapshot withStandbys(LeaderSnapshot seen, long revision) {
         return new LeaderSnapshot(
-                seen.leader(), seen.epoch(), Optional.of(new Stored("whatever", revision, 0)), seen.revision());
+                seen.leader(),
+                seen.epoch(),
+                Optional.of(new Stored("whatever", revision, 0)),
+                seen.revision(),
+                Optional.empty());
     }
 
     private static Renewal renewal(LeaderSnapshot seen, long remainingSeconds) {
@@ -202,11 +206,12 @@ class LeadershipRuleTest {
     }
 
     private static LeaderSnapshot nobodyLeads() {
-        return new LeaderSnapshot(Optional.empty(), Optional.empty(), Optional.empty(), 12);
+        return new LeaderSnapshot(Optional.empty(), Optional.empty(), Optional.empty(), 12, Optional.empty());
     }
 
     private static LeaderSnapshot nobodyLeadsAfter(String epoch) {
-        return new LeaderSnapshot(Optional.empty(), Optional.of(new Stored(epoch, AFFIRMED, 0)), Optional.empty(), 12);
+        return new LeaderSnapshot(
+                Optional.empty(), Optional.of(new Stored(epoch, AFFIRMED, 0)), Optional.empty(), 12, Optional.empty());
     }
 
     private static LeaderSnapshot ledBy(String instance, long leaseId, String epoch) {
@@ -214,6 +219,7 @@ class LeadershipRuleTest {
                 Optional.of(new Stored(instance, 10, leaseId)),
                 Optional.of(new Stored(epoch, AFFIRMED, 0)),
                 Optional.empty(),
-                12);
+                12,
+                Optional.empty());
     }
 }

@@ -6,6 +6,7 @@ import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.member.MemberNames;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,13 +22,15 @@ class StandbyKeyTest {
     void readsWhatItWrites() {
         var settled = StandbyRecord.settled(new Epoch(5), StandbySet.NONE);
 
-        assertThat(StandbyKey.parse(StandbyKey.text(ON_ITS_WAY, "pg-test-1"))).contains(ON_ITS_WAY);
-        assertThat(StandbyKey.parse(StandbyKey.text(settled, "pg-test-1"))).contains(settled);
+        assertThat(StandbyKey.parse(StandbyKey.text(ON_ITS_WAY, "pg-test-1", MemberNames.NONE)))
+                .contains(ON_ITS_WAY);
+        assertThat(StandbyKey.parse(StandbyKey.text(settled, "pg-test-1", MemberNames.NONE)))
+                .contains(settled);
     }
 
     @Test
     void hasTheFieldsThatPatronisToolsRead() {
-        assertThat(StandbyKey.text(ON_ITS_WAY, "pg-test-1"))
+        assertThat(StandbyKey.text(ON_ITS_WAY, "pg-test-1", MemberNames.NONE))
                 .contains("\"leader\":\"pg-test-1\"")
                 .contains("\"sync_standby\":\"pg-test-2,pg-test-3,pg-test-4\"")
                 .contains("\"quorum\":1");

@@ -102,11 +102,6 @@ public final class ClusterActor
         public FindDrift {
             drops = List.copyOf(drops);
         }
-
-        /** Without objects whose OIDs are wanted. */
-        public FindDrift(ActorRef<DriftReport> replyTo) {
-            this(List.of(), replyTo);
-        }
     }
 
     /** Have the poolers of one member renew their server connections. */
@@ -115,11 +110,7 @@ public final class ClusterActor
     /** Say what the backup repositories of one host hold. */
     public record ReadCatalog(
             InstanceId instance, boolean archivesFirst, ActorRef<Catalog> replyTo, Optional<RestoreQuery> query)
-            implements Message {
-        public ReadCatalog(InstanceId instance, boolean archivesFirst, ActorRef<Catalog> replyTo) {
-            this(instance, archivesFirst, replyTo, Optional.empty());
-        }
-    }
+            implements Message {}
 
     /** @param life in which it was heard: what waited while the actor recovered is no news */
     private record Heard(NodeNews news, long number, long life, long sentNanos) implements Message {}
@@ -201,12 +192,7 @@ public final class ClusterActor
         this.drivers = new Drivers(surroundings, others, inActor());
     }
 
-    /** The behavior of the cluster {@code name}, with its events under {@code persistenceId}. */
-    public static Behavior<Message> create(ClusterName name, PersistenceId persistenceId, Surroundings surroundings) {
-        return create(name, persistenceId, surroundings, SiteCourier.Clusters.NONE);
-    }
-
-    /** The same for one whose other site may be a cluster of this installation. */
+    /** The behavior of the cluster {@code name}. Its other site may be a cluster of this installation. */
     public static Behavior<Message> create(
             ClusterName name, PersistenceId persistenceId, Surroundings surroundings, SiteCourier.Clusters others) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {

@@ -27,30 +27,4 @@ public record Surroundings(
         IdGenerator ids,
         Function<InstanceId, RandomGenerator> chances,
         Optional<EtcdCaller.Source> deciderKeys,
-        HandoverWork handovers) {
-
-    /** For an actor that neither adopts nor releases. */
-    public Surroundings(
-            NodeConnector connector,
-            LeaderWatch leaders,
-            JournalHead journal,
-            InstantSource clock,
-            Ticker ticker,
-            IdGenerator ids,
-            Function<InstanceId, RandomGenerator> chances,
-            Optional<EtcdCaller.Source> deciderKeys) {
-        this(connector, leaders, journal, clock, ticker, ids, chances, deciderKeys, HandoverWork.NONE);
-    }
-
-    /** For an actor that takes no decider key. */
-    public Surroundings(
-            NodeConnector connector,
-            LeaderWatch leaders,
-            JournalHead journal,
-            InstantSource clock,
-            Ticker ticker,
-            IdGenerator ids,
-            Function<InstanceId, RandomGenerator> chances) {
-        this(connector, leaders, journal, clock, ticker, ids, chances, Optional.empty());
-    }
-}
+        HandoverWork handovers) {}

@@ -4,7 +4,6 @@ import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.KeyFile;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.tls.TlsSettings;
 import io.matriarch.webhook.Webhook;
 import java.nio.file.Path;
@@ -30,40 +29,9 @@ public record MatriarchConfig(
         TlsSettings tls,
         List<Webhook> webhooks) {
 
-    /** Without webhooks. */
-    public MatriarchConfig(
-            Path dataDirectory,
-            Http http,
-            Journal journal,
-            Etcd etcd,
-            Ssh ssh,
-            Node node,
-            Postgres postgres,
-            Monitoring monitoring,
-            Dns dns,
-            Cluster cluster,
-            TlsSettings tls) {
-        this(dataDirectory, http, journal, etcd, ssh, node, postgres, monitoring, dns, cluster, tls, List.of());
-    }
-
     /** Where the server writes the root certificates. */
     public Path caFile() {
         return dataDirectory.resolve("ca.crt");
-    }
-
-    /** With the built-in CA. */
-    public MatriarchConfig(
-            Path dataDirectory,
-            Http http,
-            Journal journal,
-            Etcd etcd,
-            Ssh ssh,
-            Node node,
-            Postgres postgres,
-            Monitoring monitoring,
-            Dns dns,
-            Cluster cluster) {
-        this(dataDirectory, http, journal, etcd, ssh, node, postgres, monitoring, dns, cluster, TlsSettings.DEFAULTS);
     }
 
     /**
@@ -75,11 +43,6 @@ public record MatriarchConfig(
     public record Http(
             Listen listen, Optional<Secret> token, Optional<Path> tokenFile, boolean tls, List<String> names) {
 
-        /** Plain HTTP, without a token file. */
-        public Http(Listen listen, Optional<Secret> token) {
-            this(listen, token, Optional.empty(), false, List.of());
-        }
-
         public String scheme() {
             return tls ? "https" : "http";
         }
@@ -90,13 +53,7 @@ public record MatriarchConfig(
     }
 
     /** Where events are kept. The URL never holds a password. */
-    public record Journal(String url, Optional<String> user, Optional<Secret> password, Optional<Path> keyFile) {
-
-        /** With the default key file. */
-        public Journal(String url, Optional<String> user, Optional<Secret> password) {
-            this(url, user, password, Optional.empty());
-        }
-    }
+    public record Journal(String url, Optional<String> user, Optional<Secret> password, Optional<Path> keyFile) {}
 
     /** @throws IllegalArgumentException if the URL is not that of a journal */
     public JournalConfig journalConfig() {
@@ -144,11 +101,6 @@ public record MatriarchConfig(
             Optional<Path> agentSocket,
             Optional<JumpHost> jumpHost) {
 
-        /** With an unencrypted key file and no jump host. */
-        public Ssh(String user, int port, Optional<Path> identityFile, Path knownHosts) {
-            this(user, port, identityFile, knownHosts, Optional.empty(), Optional.empty(), Optional.empty());
-        }
-
         /** As the argument of {@code ssh -J}. */
         public record JumpHost(Optional<String> user, Listen address) {}
     }
@@ -174,11 +126,6 @@ public record MatriarchConfig(
     public record Cluster(Listen listen, List<Listen> seeds, String etcdNamespace) {
         public Cluster {
             seeds = List.copyOf(seeds);
-        }
-
-        /** With the default etcd namespace. */
-        public Cluster(Listen listen, List<Listen> seeds) {
-            this(listen, seeds, ClusterSettings.defaults().namespace());
         }
     }
 }

@@ -36,12 +36,6 @@ public record Overrides(
     private static final int HIGHEST_PRIORITY = 1_000;
     private static final Duration LONGEST_RTO = Duration.ofHours(1);
 
-    /** Without another failover delay. */
-    public Overrides(
-            List<String> words, Optional<Duration> rto, Optional<Long> rpoBytes, List<Tag> tags, ZoneOverrides zones) {
-        this(words, rto, rpoBytes, tags, zones, Optional.empty());
-    }
-
     /** @param value of a boolean tag, 1 or 0 */
     record Tag(InstanceId instance, String name, int value) {
 

@@ -44,27 +44,6 @@ public record Preview(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<PlanBody>> plans)
         implements Planned {
 
-    /** Without plans. */
-    public Preview(
-            String cluster,
-            Optional<String> primary,
-            boolean accepted,
-            DecisionReport decision,
-            List<String> warnings,
-            Optional<List<DestructionBody>> destroys) {
-        this(cluster, primary, accepted, decision, warnings, destroys, Optional.empty());
-    }
-
-    /** Without a statement of what it destroys. */
-    public Preview(
-            String cluster,
-            Optional<String> primary,
-            boolean accepted,
-            DecisionReport decision,
-            List<String> warnings) {
-        this(cluster, primary, accepted, decision, warnings, Optional.empty());
-    }
-
     /** Decides {@code command} as the actor of {@code view} would, and records nothing. */
     public static Preview of(ClusterView view, ClusterCommand command, Instant now) {
         var state = view.state();

@@ -51,14 +51,7 @@ public interface HandoverPlanner {
             List<String> members,
             List<String> notes,
             SortedMap<String, Secret> passwords,
-            List<String> droppedSlots) {
-
-        /** Of servers that stream without slots. */
-        public Adoption(
-                boolean fromPatroni, List<String> members, List<String> notes, SortedMap<String, Secret> passwords) {
-            this(fromPatroni, members, notes, passwords, List.of());
-        }
-    }
+            List<String> droppedSlots) {}
 
     /** An inventory for running servers. */
     Description describe(Servers servers);

@@ -121,10 +121,6 @@ public final class Prepare {
         topology = installation.config().etcd().endpoints().isEmpty() ? declared : declared.withoutEtcdHosts();
     }
 
-    public static Result run(Request request) throws IOException, InterruptedException {
-        return run(request, false);
-    }
-
     /** @param removesEtcdMembers whether to remove the members that are not in the group {@code etcd} */
     public static Result run(Request request, boolean removesEtcdMembers) throws IOException, InterruptedException {
         return run(request, removesEtcdMembers, false);

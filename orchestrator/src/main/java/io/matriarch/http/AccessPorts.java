@@ -3,7 +3,6 @@ package io.matriarch.http;
 import io.matriarch.persistence.audit.AuditLog;
 import io.matriarch.persistence.audit.JdbcAuditLog;
 import io.matriarch.persistence.token.JdbcTokenStore;
-import io.matriarch.persistence.token.MemoryTokenStore;
 import io.matriarch.persistence.token.TokenStore;
 import javax.sql.DataSource;
 
@@ -13,10 +12,5 @@ public record AccessPorts(TokenStore tokens, AuditLog audit) {
     /** In the journal's database, for all orchestrators. */
     public static AccessPorts in(DataSource journal) {
         return new AccessPorts(new JdbcTokenStore(journal), new JdbcAuditLog(journal));
-    }
-
-    /** For a server that has no database. */
-    public static AccessPorts inMemory() {
-        return new AccessPorts(new MemoryTokenStore(), AuditLog.EMPTY);
     }
 }

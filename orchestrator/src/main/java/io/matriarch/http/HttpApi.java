@@ -41,7 +41,6 @@ import io.matriarch.runtime.SecureChance;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.runtime.internal.HostAliases;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -122,22 +121,7 @@ public final class HttpApi implements AutoCloseable {
         return routes;
     }
 
-    /**
-     * Listens, until {@code system} terminates.
-     *
-     * @return the server, or a failure when the address cannot be bound
-     */
-    public static CompletionStage<Running> start(ActorSystem<?> system, HttpSettings settings, HttpPorts ports) {
-        return start(
-                system,
-                settings,
-                _ -> {
-                    throw new IOException("this server has no journal database");
-                },
-                ports);
-    }
-
-    /** The same with a journal database to back up. */
+    /** Listens until {@code system} terminates. The result fails when the address cannot be bound. */
     public static CompletionStage<Running> start(
             ActorSystem<?> system, HttpSettings settings, BackupFile.Source backup, HttpPorts ports) {
         var api = new HttpApi(system, settings, backup, ports);

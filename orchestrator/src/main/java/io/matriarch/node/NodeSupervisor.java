@@ -69,18 +69,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     /** Do this once; sent again after each attachment until a report has its outcome. */
     public record Perform(OperationId operation, Epoch epoch, ToAgent.Work work, Optional<Restoration> restoration)
-            implements Command {
-
-        /** Anything but a restore. */
-        public Perform(OperationId operation, Epoch epoch, ToAgent.Work work) {
-            this(operation, epoch, work, Optional.empty());
-        }
-
-        /** The same with what a restore is to make. */
-        public Perform making(Optional<Restoration> what) {
-            return new Perform(operation, epoch, work, what);
-        }
-    }
+            implements Command {}
 
     /** Settings, members, timings or passwords have changed. */
     public record Configure(NodeProfile profile) implements Command {}
@@ -94,20 +83,11 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         public FindDrift {
             drops = List.copyOf(drops);
         }
-
-        /** Without objects whose OIDs are wanted. */
-        public FindDrift(ActorRef<DriftReport> replyTo) {
-            this(List.of(), replyTo);
-        }
     }
 
     /** Ask the agent what its backup repositories hold. */
     public record ReadCatalog(boolean archivesFirst, ActorRef<Catalog> replyTo, Optional<RestoreQuery> query)
-            implements Command {
-        public ReadCatalog(boolean archivesFirst, ActorRef<Catalog> replyTo) {
-            this(archivesFirst, replyTo, Optional.empty());
-        }
-    }
+            implements Command {}
 
     /** Ask the agent to have PgBouncer renew its server connections. */
     public record Reconnect(ActorRef<Reconnection> replyTo) implements Command {}

@@ -95,17 +95,11 @@ public final class Orchestrator implements AutoCloseable {
     private Orchestrator() {}
 
     /**
-     * Starts a node and returns when it answers; clusters that the journal knows may still be recovering, which {@code /readyz}
-     * tells. Blocks.
+     * Starts a node, and blocks until it answers. Clusters may still be recovering, which {@code /readyz} tells.
      *
      * @throws io.matriarch.persistence.journal.JournalException when the journal cannot be opened
      * @throws IllegalStateException when a part does not start, with the reason
      */
-    public static Orchestrator start(OrchestratorSettings settings) {
-        return start(settings, List.of());
-    }
-
-    /** The same with webhooks. */
     public static Orchestrator start(OrchestratorSettings settings, List<Webhook> webhooks) {
         return start(settings, webhooks, settings.installation()::etcd);
     }

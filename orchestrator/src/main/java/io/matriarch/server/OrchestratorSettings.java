@@ -2,7 +2,6 @@ package io.matriarch.server;
 
 import io.matriarch.http.HttpSettings;
 import io.matriarch.persistence.journal.JournalConfig;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.ssh.AgentInstallation;
 import io.matriarch.ssh.SshSettings;
 import io.matriarch.tls.TlsSettings;
@@ -34,55 +33,5 @@ public record OrchestratorSettings(
 
     public OrchestratorSettings {
         seeds = List.copyOf(seeds);
-    }
-
-    /** With the built-in CA. */
-    public OrchestratorSettings(
-            HttpSettings http,
-            JournalConfig journal,
-            SshSettings ssh,
-            AgentInstallation installation,
-            Path targets,
-            Path hosts,
-            String remoteHost,
-            int remotePort,
-            List<String> seeds,
-            String etcdNamespace) {
-        this(
-                http,
-                journal,
-                ssh,
-                installation,
-                targets,
-                hosts,
-                remoteHost,
-                remotePort,
-                seeds,
-                etcdNamespace,
-                TlsSettings.DEFAULTS);
-    }
-
-    /** With the default etcd namespace. */
-    public OrchestratorSettings(
-            HttpSettings http,
-            JournalConfig journal,
-            SshSettings ssh,
-            AgentInstallation installation,
-            Path targets,
-            Path hosts,
-            String remoteHost,
-            int remotePort,
-            List<String> seeds) {
-        this(
-                http,
-                journal,
-                ssh,
-                installation,
-                targets,
-                hosts,
-                remoteHost,
-                remotePort,
-                seeds,
-                ClusterSettings.defaults().namespace());
     }
 }

@@ -22,16 +22,11 @@ public final class OrchestratorTargets {
     private final TreeSet<String> known = new TreeSet<>();
 
     /**
-     * @param http where this one answers; all others have the same port. On loopback only this machine hears it, and of the others as little
-     * @param self this one's host as the others know it
-     * @param all the hosts of all that are there now; must not block
+     * @param http where this orchestrator listens; all others have the same port
+     * @param self its host as the others know it
+     * @param all the hosts of all that run now; must not block
+     * @param https whether all of them serve HTTPS
      */
-    public OrchestratorTargets(
-            Path file, InetSocketAddress http, String self, Supplier<? extends Collection<String>> all) {
-        this(file, http, self, all, false);
-    }
-
-    /** @param https whether all of them serve HTTPS */
     public OrchestratorTargets(
             Path file, InetSocketAddress http, String self, Supplier<? extends Collection<String>> all, boolean https) {
         this.https = https;

@@ -19,7 +19,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -68,18 +67,11 @@ public final class SignpostKeeper implements AutoCloseable {
     }
 
     /**
-     * Begins to keep them, until it is closed.
+     * Keeps the files current until it is closed, with little work while {@code journalEnd} does not change.
      *
-     * @param targets where Prometheus finds whom to ask about clusters; made when it is not there
-     * @param hosts where dnsmasq finds names and addresses; made when it is not there
-     * @param orchestrators whom it asks about these
+     * @param targets for Prometheus' targets; created if missing
+     * @param hosts for the names and addresses that dnsmasq serves; created if missing
      */
-    public static SignpostKeeper start(
-            ClusterGateway clusters, Path targets, Path hosts, OrchestratorTargets orchestrators, Pause pause) {
-        return start(clusters, targets, hosts, orchestrators, new AtomicLong()::incrementAndGet, pause);
-    }
-
-    /** The same, with little work while {@code journalEnd} stays as it is. */
     public static SignpostKeeper start(
             ClusterGateway clusters,
             Path targets,

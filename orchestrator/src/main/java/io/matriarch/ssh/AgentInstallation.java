@@ -32,12 +32,7 @@ public record AgentInstallation(
      * @param architecture as {@code uname -m} names it
      * @param cache a .tar.gz with {@code SHA256SUMS} and {@code agent.aot}, the AOT cache for this runtime and the agent's jar
      */
-    public record JavaRuntime(Path archive, String architecture, Optional<Path> cache) {
-
-        public JavaRuntime(Path archive, String architecture) {
-            this(archive, architecture, Optional.empty());
-        }
-    }
+    public record JavaRuntime(Path archive, String architecture, Optional<Path> cache) {}
 
     /** Without a shipped runtime. */
     public AgentInstallation(

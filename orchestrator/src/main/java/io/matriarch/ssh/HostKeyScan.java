@@ -44,16 +44,11 @@ public final class HostKeyScan {
     private record KnownHosts(Path file, TrustedHosts entries) {}
 
     /**
-     * Scans one host.
+     * Scans one host, whose key may also be recorded under one of {@code aliases}.
      *
      * @param settings for the jump host, if they name one; its key has to be in their known-hosts file
      * @param files the first that has an entry for the host decides; those that do not exist are skipped
      */
-    public static Result scan(SshSettings settings, String host, int port, List<Path> files) {
-        return scan(settings, host, port, List.of(), files);
-    }
-
-    /** The same for a host whose key may be recorded under one of {@code aliases}. */
     public static Result scan(SshSettings settings, String host, int port, List<String> aliases, List<Path> files) {
         try (var jump = client();
                 var client = client()) {

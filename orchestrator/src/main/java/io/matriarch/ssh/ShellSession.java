@@ -52,16 +52,11 @@ public final class ShellSession implements AutoCloseable {
     }
 
     /**
-     * Verifies the host key and logs in.
+     * Verifies the host key, which may also be recorded under one of {@code aliases}, and logs in.
      *
      * @param settings scripts run as its user, through {@code sudo -n} if the login is another one
      * @param scriptTimeout for each script
      */
-    public static Connection open(SshSettings settings, Login login, Duration scriptTimeout) {
-        return open(settings, login, List.of(), scriptTimeout);
-    }
-
-    /** The same for a host whose key may be recorded under one of {@code aliases}. */
     public static Connection open(SshSettings settings, Login login, List<String> aliases, Duration scriptTimeout) {
         var threads = Executors.newVirtualThreadPerTaskExecutor();
         var timed = new SshSettings(

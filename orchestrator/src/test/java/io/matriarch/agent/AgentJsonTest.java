@@ -59,7 +59,8 @@ class AgentJsonTest {
         var operation = new OperationId("op-1");
         var follow = new Assignment.Follow(
                 new Epoch(3), INSTANCE, ADDRESS, 5432, true, Optional.of(new SystemIdentifier("7268616322854375442")));
-        var lead = new Assignment.Lead(new Epoch(3), true, Optional.empty(), Optional.of(new Lsn(4711)));
+        var lead =
+                new Assignment.Lead(new Epoch(3), true, Optional.empty(), Optional.of(new Lsn(4711)), Optional.empty());
 
         assertThat(List.<ToAgent>of(
                         new ToAgent.Hello(1, "somebody"),
@@ -117,7 +118,7 @@ class AgentJsonTest {
                 postgres,
                 Optional.of(new Epoch(3)),
                 Duration.ofMillis(1),
-                Optional.of(new AgentReport.Activity("clone", Optional.of(1L), Optional.empty())),
+                Optional.of(new AgentReport.Activity("clone", Optional.of(1L), Optional.empty(), Optional.empty())),
                 List.of(new AgentReport.Outcome(operation, Optional.of("no"))),
                 Optional.of("a stone"));
 

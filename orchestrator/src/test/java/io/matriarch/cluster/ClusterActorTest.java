@@ -17,6 +17,7 @@ import akka.persistence.testkit.WriteEvents;
 import akka.persistence.testkit.javadsl.PersistenceTestKit;
 import akka.persistence.typed.PersistenceId;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.matriarch.cluster.internal.site.SiteCourier;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
@@ -124,7 +125,8 @@ class ClusterActorTest {
         Eventually.asserting(
                 java.time.Duration.ofSeconds(10),
                 () -> assertThat(assignedTo(instance(1)))
-                        .contains(new Assignment.Lead(new Epoch(1), true, Optional.empty(), Optional.empty())));
+                        .contains(new Assignment.Lead(
+                                new Epoch(1), true, Optional.empty(), Optional.empty(), Optional.empty())));
         assertThat(journal.persistedInStorage(PERSISTENCE_ID)).hasAtLeastOneElementOfType(BootstrapStarted.class);
     }
 
@@ -261,7 +263,11 @@ class ClusterActorTest {
                 java.time.Duration.ofSeconds(10),
                 () -> assertThat(assignedTo(instance(2)))
                         .contains(new Assignment.Lead(
-                                new Epoch(2), false, scene.state().system(), Optional.of(Lsn.parse("0/3000500")))));
+                                new Epoch(2),
+                                false,
+                                scene.state().system(),
+                                Optional.of(Lsn.parse("0/3000500")),
+                                Optional.empty())));
         Eventually.asserting(
                 java.time.Duration.ofSeconds(10),
                 () -> assertThat(assignedTo(instance(1)))
@@ -281,7 +287,7 @@ class ClusterActorTest {
         events.addAll(scene.react().recorded());
         journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(events));
 
-        keys.now(new LeaderKey.Held(instance(1).value(), new Epoch(1), 9));
+        keys.now(new LeaderKey.Held(instance(1).value(), new Epoch(1), 9, Optional.empty()));
         start();
         scene.backAt(1, "0/3000600");
         var back = scene.seen().node(instance(1)).report().orElseThrow();
@@ -325,7 +331,7 @@ class ClusterActorTest {
         nodes.report(scene.seen().node(instance(1)).report().orElseThrow());
         assertThat(writing.await(10, TimeUnit.SECONDS)).isTrue();
 
-        keys.now(new LeaderKey.Held(instance(2).value(), given.epoch(), 9));
+        keys.now(new LeaderKey.Held(instance(2).value(), given.epoch(), 9, Optional.empty()));
         written.countDown();
 
         Eventually.asserting(
@@ -403,7 +409,7 @@ class ClusterActorTest {
     void whoAppliesTheSameAgainHasAllAgentsToldOfItAndNothingIsRecorded() {
         var history = Scene.historyOfAWellCluster();
         journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(history));
-        keys.now(new LeaderKey.Held(instance(1).value(), new Epoch(1), 9));
+        keys.now(new LeaderKey.Held(instance(1).value(), new Epoch(1), 9, Optional.empty()));
         var cluster = start();
         Eventually.asserting(
                 java.time.Duration.ofSeconds(10),
@@ -436,8 +442,11 @@ class ClusterActorTest {
                 clock,
                 Ticker.system(),
                 new RandomIds(),
-                instance -> RandomGenerator.of("L64X128MixRandom"));
-        return kit.spawn(ClusterActor.create(CLUSTER, PersistenceId.ofUniqueId(PERSISTENCE_ID), surroundings));
+                instance -> RandomGenerator.of("L64X128MixRandom"),
+                Optional.empty(),
+                HandoverWork.NONE);
+        return kit.spawn(ClusterActor.create(
+                CLUSTER, PersistenceId.ofUniqueId(PERSISTENCE_ID), surroundings, SiteCourier.Clusters.NONE));
     }
 
     private void apply(ActorRef<ClusterActor.Message> cluster) {

@@ -8,12 +8,14 @@ import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.typed.ActorRef;
 import akka.persistence.testkit.PersistenceTestKitPlugin;
 import akka.persistence.typed.PersistenceId;
+import io.matriarch.cluster.internal.site.SiteCourier;
 import io.matriarch.runtime.RandomIds;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.FakeLeaderKeys;
 import io.matriarch.testing.FakeNodes;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
@@ -51,9 +53,11 @@ class LookAtTheJournalTest {
                 InstantSource.system(),
                 Ticker.system(),
                 new RandomIds(),
-                instance -> RandomGenerator.of("L64X128MixRandom"));
-        var cluster =
-                kit.spawn(ClusterActor.create(CLUSTER, PersistenceId.ofUniqueId("cluster|pg-test"), surroundings));
+                instance -> RandomGenerator.of("L64X128MixRandom"),
+                Optional.empty(),
+                HandoverWork.NONE);
+        var cluster = kit.spawn(ClusterActor.create(
+                CLUSTER, PersistenceId.ofUniqueId("cluster|pg-test"), surroundings, SiteCourier.Clusters.NONE));
         hear(cluster);
         return cluster;
     }

@@ -11,6 +11,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.typed.PersistenceId;
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.cluster.internal.site.SiteCourier;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.journal.JdbcJournalHead;
@@ -85,9 +86,11 @@ class TwoCopiesIT {
                 InstantSource.system(),
                 Ticker.system(),
                 new RandomIds(),
-                instance -> RandomGenerator.of("L64X128MixRandom"));
+                instance -> RandomGenerator.of("L64X128MixRandom"),
+                Optional.empty(),
+                HandoverWork.NONE);
         var persistenceId = PersistenceId.of(PersistenceIds.CLUSTER_ENTITY, CLUSTER.value());
-        return kit.spawn(ClusterActor.create(CLUSTER, persistenceId, surroundings));
+        return kit.spawn(ClusterActor.create(CLUSTER, persistenceId, surroundings, SiteCourier.Clusters.NONE));
     }
 
     private static ClusterView view(ActorTestKit kit, ActorRef<ClusterActor.Message> cluster) {

@@ -15,7 +15,9 @@ import io.matriarch.config.MatriarchConfig.Postgres;
 import io.matriarch.config.MatriarchConfig.Ssh;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.testing.TestAuthority;
+import io.matriarch.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,18 +48,27 @@ class MatriarchConfigTest {
                                 Optional.of(Path.of("./data/admin.token")),
                                 false,
                                 List.of()),
-                        new Journal("jdbc:h2:file:./data/journal", Optional.empty(), Optional.empty()),
+                        new Journal(
+                                "jdbc:h2:file:./data/journal", Optional.empty(), Optional.empty(), Optional.empty()),
                         new Etcd(List.of(), Optional.empty(), Optional.empty(), Optional.empty()),
                         new Ssh(
                                 "postgres",
                                 22,
                                 Optional.empty(),
-                                Path.of(System.getProperty("user.home"), ".ssh/known_hosts")),
+                                Path.of(System.getProperty("user.home"), ".ssh/known_hosts"),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty()),
                         new Node("/var/lib/matriarch", Optional.empty()),
                         new Postgres(Optional.empty()),
                         new Monitoring(Path.of("./data/targets")),
                         new Dns(Path.of("./data/hosts")),
-                        new Cluster(new Listen("127.0.0.1", 25520), List.of())));
+                        new Cluster(
+                                new Listen("127.0.0.1", 25520),
+                                List.of(),
+                                ClusterSettings.defaults().namespace()),
+                        TlsSettings.DEFAULTS,
+                        List.of()));
     }
 
     @Test
@@ -152,21 +163,40 @@ class MatriarchConfigTest {
         assertThat(loaded(ConfigLoader.load(file, NO_ENVIRONMENT)))
                 .isEqualTo(new MatriarchConfig(
                         Path.of("/srv/m"),
-                        new Http(new Listen("::", 8000), Optional.of(new Secret("open.sesame"))),
-                        new Journal("jdbc:postgresql://db/m", Optional.of("m"), Optional.of(new Secret("1234"))),
+                        new Http(
+                                new Listen("::", 8000),
+                                Optional.of(new Secret("open.sesame")),
+                                Optional.empty(),
+                                false,
+                                List.of()),
+                        new Journal(
+                                "jdbc:postgresql://db/m",
+                                Optional.of("m"),
+                                Optional.of(new Secret("1234")),
+                                Optional.empty()),
                         new Etcd(
                                 List.of("https://10.1.0.1:2379", "https://etcd.example.org:2379"),
                                 Optional.of(certificate),
                                 Optional.of(new Etcd.Identity(certificate, keyOfCertificate)),
                                 Optional.of(new EtcdAccess.Login("ha", new Secret("pw")))),
-                        new Ssh("pg", 2222, Optional.of(key), hosts),
+                        new Ssh(
+                                "pg",
+                                2222,
+                                Optional.of(key),
+                                hosts,
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty()),
                         new Node("/m", Optional.of("/opt/jdk")),
                         new Postgres(Optional.of("/usr/lib/postgresql/15/bin")),
                         new Monitoring(Path.of("/etc/prometheus/targets")),
                         new Dns(Path.of("/srv/hosts")),
                         new Cluster(
                                 new Listen("10.1.0.5", 25520),
-                                List.of(new Listen("10.1.0.5", 25520), new Listen("10.1.0.6", 25520)))));
+                                List.of(new Listen("10.1.0.5", 25520), new Listen("10.1.0.6", 25520)),
+                                ClusterSettings.defaults().namespace()),
+                        TlsSettings.DEFAULTS,
+                        List.of()));
         assertThat(ConfigLoader.load(file, NO_ENVIRONMENT))
                 .isInstanceOfSatisfying(
                         ConfigReading.Loaded.class,

@@ -223,7 +223,17 @@ class RiskTest {
             scene.happened(new InstanceRemoved(Scene.instance(seq), false, scene.now()));
         }
         var live = LiveInputs.of(scene.state(), scene.seen(), scene.now(), Optional.empty());
-        var unconnected = new LiveInputs(live.at(), live.observed(), List.of(), Optional.empty());
+        var unconnected = new LiveInputs(
+                live.at(),
+                live.observed(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
 
         var risk = RiskAssessment.of(new ClusterView(
                 KeptDefaults.in(scene.state()),
@@ -339,7 +349,9 @@ class RiskTest {
                 Optional.empty(),
                 Epoch.NONE,
                 Optional.empty(),
-                List.of());
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
 
         assertThat(codes(RiskAssessment.of(view(scene, archives, Optional.empty()))))
                 .containsExactly("mirror-behind");

@@ -8,6 +8,7 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.repository.internal.RepositoryHosts;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +44,10 @@ final class ApplyRepositoryTest {
                 Optional.of("pgBackRest " + version),
                 Optional.of(error).filter(text -> !text.isEmpty()),
                 Optional.of(info),
-                true);
+                true,
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static void recordEachApply(TestApi api) {

@@ -17,7 +17,7 @@ final class FakePlanner implements HandoverPlanner {
 
     @Override
     public Adoption adoption(ClusterSpec spec, SortedMap<String, Secret> declaredPasswords) {
-        return new Adoption(true, List.of("a member"), List.of("a note"), declaredPasswords);
+        return new Adoption(true, List.of("a member"), List.of("a note"), declaredPasswords, List.of());
     }
 
     @Override

@@ -69,7 +69,13 @@ public final class TestApi implements AutoCloseable {
     public volatile Instant now = START;
     /** What every host says of a backup repository. */
     public volatile RepositoryHosts.Reply repository = new RepositoryHosts.Reply.Tried(
-            Optional.of("pgBackRest 2.55.1"), Optional.empty(), Optional.empty(), false);
+            Optional.of("pgBackRest 2.55.1"),
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            List.of(),
+            Optional.empty(),
+            Optional.empty());
     /** What a backup of the journal consists of. */
     public volatile BackupFile.Source journal = _ -> {};
 
@@ -162,6 +168,9 @@ public final class TestApi implements AutoCloseable {
                 Optional.of(new Timeline(1)),
                 Optional.of(0L),
                 new Epoch(1),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -169,13 +169,13 @@ class InventorySettingsTest {
     @Test
     void hasExportersUnlessTheyAreNotWanted() {
         assertThat(orders().spec().settings().around().metrics())
-                .contains(new MetricsSpec(Optional.of(9630), Optional.of(9631)));
+                .contains(new MetricsSpec(Optional.of(9630), Optional.of(9631), Optional.empty()));
         assertThat(orders("pg_exporter_port: 9187", "pgbouncer_exporter_enabled: false")
                         .spec()
                         .settings()
                         .around()
                         .metrics())
-                .contains(new MetricsSpec(Optional.of(9187), Optional.empty()));
+                .contains(new MetricsSpec(Optional.of(9187), Optional.empty(), Optional.empty()));
     }
 
     @Test
@@ -183,7 +183,9 @@ class InventorySettingsTest {
         assertThat(originWith("pg_pitr: { cluster: pg-meta, time: '2026-01-02 03:04:05+01', set: latest }"))
                 .contains(new Origin(
                                 new ClusterName("pg-meta"),
-                                Restoration.to(new RecoveryTarget.Moment(Instant.parse("2026-01-02T02:04:05Z"))))
+                                Restoration.to(new RecoveryTarget.Moment(Instant.parse("2026-01-02T02:04:05Z"))),
+                                Optional.empty(),
+                                Optional.empty())
                         .withWorkers(false));
         assertThat(originWith("pg_pitr: { xid: 4711, exclusive: true, timeline: 3 }"))
                 .contains(new Origin(
@@ -192,13 +194,19 @@ class InventorySettingsTest {
                                         new RecoveryTarget.Transaction(4711),
                                         Optional.empty(),
                                         Optional.of(new Timeline(3)),
-                                        true))
+                                        true),
+                                Optional.empty(),
+                                Optional.empty())
                         .withWorkers(false));
         assertThat(originWith("pg_pitr: { archive: false }").map(Origin::archives))
                 .contains(false);
         assertThat(originWith("pg_pitr: {}").map(Origin::runsWorkers)).contains(false);
         assertThat(originWith("pg_pitr: { workers: true }"))
-                .contains(new Origin(new ClusterName("orders"), Restoration.to(new RecoveryTarget.EndOfWal())));
+                .contains(new Origin(
+                        new ClusterName("orders"),
+                        Restoration.to(new RecoveryTarget.EndOfWal()),
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     private static Optional<Origin> originWith(String line) {

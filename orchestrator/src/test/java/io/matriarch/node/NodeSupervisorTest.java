@@ -110,7 +110,7 @@ class NodeSupervisorTest {
 
     @Test
     void saysAWorkAgainUntilAReportHasItsOutcome() {
-        supervisor.tell(new NodeSupervisor.Perform(OPERATION, EPOCH, Work.RESTART));
+        supervisor.tell(new NodeSupervisor.Perform(OPERATION, EPOCH, Work.RESTART, Optional.empty()));
         attached(1);
         var work = new ToAgent.Perform(OPERATION, EPOCH, Work.RESTART);
         assertThat(link(1).sent).containsExactly(work);
@@ -128,7 +128,7 @@ class NodeSupervisorTest {
 
     @Test
     void doesNotRepeatAWorkThatWasRefused() {
-        supervisor.tell(new NodeSupervisor.Perform(OPERATION, EPOCH, Work.REINIT));
+        supervisor.tell(new NodeSupervisor.Perform(OPERATION, EPOCH, Work.REINIT, Optional.empty()));
         attached(1);
         link(1).say(new FromAgent.Rejected(Optional.of(OPERATION), "never on a primary"));
         parent.expectMessage(new NodeNews.Rejected(INSTANCE, Optional.of(OPERATION), "never on a primary"));
@@ -141,17 +141,17 @@ class NodeSupervisorTest {
     @Test
     void whoeverAsksForDriftIsAnsweredAlsoWhenTheAgentIsOutOfReach() {
         var asker = kit.<DriftReport>createTestProbe();
-        supervisor.tell(new NodeSupervisor.FindDrift(asker.getRef()));
+        supervisor.tell(new NodeSupervisor.FindDrift(List.of(), asker.getRef()));
         assertThat(asker.receiveMessage().problem()).isPresent();
 
         attached(1);
-        supervisor.tell(new NodeSupervisor.FindDrift(asker.getRef()));
+        supervisor.tell(new NodeSupervisor.FindDrift(List.of(), asker.getRef()));
         Eventually.asserting(LIMIT, () -> assertThat(link(1).sent).containsExactly(new ToAgent.FindDrift(1)));
         var found = new DriftReport(List.of("role app: CREATE ROLE"), Optional.empty());
         link(1).say(new FromAgent.DriftFound(1, found));
         asker.expectMessage(found);
 
-        supervisor.tell(new NodeSupervisor.FindDrift(asker.getRef()));
+        supervisor.tell(new NodeSupervisor.FindDrift(List.of(), asker.getRef()));
         Eventually.asserting(LIMIT, () -> assertThat(link(1).sent).hasSize(2));
         lost(1, Reach.HOST_UNREACHABLE);
         assertThat(asker.receiveMessage().problem()).isPresent();

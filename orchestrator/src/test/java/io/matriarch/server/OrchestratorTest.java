@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,7 @@ class OrchestratorTest {
                 }
                 """.formatted(httpPort, clusterPort, directory, file, file));
         var loaded = (ConfigReading.Loaded) ConfigLoader.load(config, Map.of());
-        return catchThrowable(
-                () -> Orchestrator.start(Server.settings(loaded.config(), new ShippedAgent(file, Optional.empty()))));
+        return catchThrowable(() -> Orchestrator.start(
+                Server.settings(loaded.config(), new ShippedAgent(file, Optional.empty())), List.of()));
     }
 }

@@ -85,7 +85,7 @@ class PeerTlsIT {
                 "another journal",
                         peer("tls-tcp", PeerTls.setup(authority, (_, create) -> create.get(), "127.0.0.1", random)));
 
-        try (var _ = Orchestrator.start(settings)) {
+        try (var _ = Orchestrator.start(settings, List.of())) {
             var asked = new HashMap<String, CompletableFuture<Object>>();
             strangers.forEach((who, stranger) -> asked.put(who, identify(stranger, port)));
 

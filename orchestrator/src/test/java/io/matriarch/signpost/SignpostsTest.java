@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,7 +78,7 @@ class SignpostsTest {
         files.keep(
                 List.of(cluster(new Periphery(List.of(), Optional.of(new BalancerSpec(9101)))
                         .withPooler(Optional.of(new PoolerSpec(6432, PoolMode.TRANSACTION, List.of(), List.of())))
-                        .withMetrics(new MetricsSpec(Optional.of(9630), Optional.of(9631))))),
+                        .withMetrics(new MetricsSpec(Optional.of(9630), Optional.of(9631), Optional.empty())))),
                 List.of());
 
         assertThat(directory.resolve("pg-test.yml")).content().isEqualTo("""
@@ -123,7 +124,7 @@ class SignpostsTest {
     void nameOrchestratorsAndDoNotForgetOneThatIsGone() throws IOException {
         var file = directory.resolve("orchestrators.yml");
         var there = new ArrayList<>(List.of("10.0.0.1", "fd00::2"));
-        var targets = new OrchestratorTargets(file, listening("0.0.0.0"), "10.0.0.1", () -> there);
+        var targets = new OrchestratorTargets(file, listening("0.0.0.0"), "10.0.0.1", () -> there, false);
         targets.keep();
         there.remove("fd00::2");
         targets.keep();
@@ -135,7 +136,7 @@ class SignpostsTest {
                   targets: ["[fd00::2]:7400"]
                 """);
 
-        var alone = new OrchestratorTargets(file, listening("127.0.0.1"), "10.0.0.1", () -> List.of("10.0.0.2"));
+        var alone = new OrchestratorTargets(file, listening("127.0.0.1"), "10.0.0.1", () -> List.of("10.0.0.2"), false);
         alone.keep();
         assertThat(file)
                 .content()
@@ -205,9 +206,14 @@ class SignpostsTest {
                     added(name + "-1", "10.10.10.11"));
         }
         var orchestrators = new OrchestratorTargets(
-                directory.resolveSibling("orchestrators.yml"), listening("127.0.0.1"), "10.0.0.1", List::of);
+                directory.resolveSibling("orchestrators.yml"), listening("127.0.0.1"), "10.0.0.1", List::of, false);
         try (var _ = SignpostKeeper.start(
-                clusters, directory, directory.resolveSibling("hosts"), orchestrators, Pause.real())) {
+                clusters,
+                directory,
+                directory.resolveSibling("hosts"),
+                orchestrators,
+                new AtomicLong()::incrementAndGet,
+                Pause.real())) {
             Eventually.within(LIMIT, () -> names().equals(List.of("pg-silent.yml", "pg-test.yml")));
             clusters.mute(silent);
             clusters.append(CLUSTER, added("pg-test-2", "10.10.10.12"));

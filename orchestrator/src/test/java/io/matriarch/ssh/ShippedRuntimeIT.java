@@ -57,7 +57,7 @@ class ShippedRuntimeIT {
 
     @Test
     void runsAgentsOnOneUploadAndRepairsADamagedRuntime() throws IOException {
-        var connector = connector(new JavaRuntime(ARCHIVE, architecture()));
+        var connector = connector(new JavaRuntime(ARCHIVE, architecture(), Optional.empty()));
         var first = open(connector, FIRST);
         var java = executable(first);
         assertThat(java).isEqualTo(runtimeOf(FIRST, ARCHIVE).resolve("bin/java"));
@@ -122,7 +122,7 @@ class ShippedRuntimeIT {
         var slow = wrapper("slow", """
                 case "$0 $1" in *pg-test-2*-version) touch "${0%%/agent/*}/installing"; while [ -e "${0%%/agent/*}/installing" ]; do sleep 0.1; done ;; esac
                 exec -a "$0" %s/bin/java "$@\"""".formatted(System.getProperty("java.home")));
-        var connector = connector(new JavaRuntime(slow, architecture()));
+        var connector = connector(new JavaRuntime(slow, architecture(), Optional.empty()));
         kill(open(connector, FIRST));
         Files.createFile(
                 Files.createDirectories(sshd.nodes().resolve("pg-test-1/data")).resolve("postmaster.pid"));
@@ -161,11 +161,11 @@ class ShippedRuntimeIT {
     @Test
     void replacesTheAgentWhenOnlyTheRuntimeIsNew() throws Exception {
         var old = wrapper("old", "exec -a \"$0\" %s/bin/java \"$@\"".formatted(System.getProperty("java.home")));
-        var before = open(connector(new JavaRuntime(old, architecture())), FIRST);
+        var before = open(connector(new JavaRuntime(old, architecture(), Optional.empty())), FIRST);
         var process = before.attached().processId();
         before.link().close();
 
-        var after = open(connector(new JavaRuntime(ARCHIVE, architecture())), FIRST);
+        var after = open(connector(new JavaRuntime(ARCHIVE, architecture(), Optional.empty())), FIRST);
 
         assertThat(after.attached().processId()).isNotEqualTo(process);
         assertThat(executable(after)).startsWith(runtimeOf(FIRST, ARCHIVE));
@@ -174,7 +174,7 @@ class ShippedRuntimeIT {
 
     @Test
     void usesTheJavaOfAHostOfAnotherArchitecture() throws IOException {
-        var heard = open(connector(new JavaRuntime(ARCHIVE, "s390x")), FIRST);
+        var heard = open(connector(new JavaRuntime(ARCHIVE, "s390x", Optional.empty())), FIRST);
 
         assertThat(executable(heard).startsWith(sshd.nodes())).isFalse();
         assertThat(heard.steps("uploading the Java runtime")).isEmpty();
@@ -182,7 +182,7 @@ class ShippedRuntimeIT {
 
     @Test
     void usesTheJavaOfAHostOnWhichTheRuntimeDoesNotRunAndUploadsItOnce() throws Exception {
-        var connector = connector(new JavaRuntime(wrapper("broken", "exit 127"), architecture()));
+        var connector = connector(new JavaRuntime(wrapper("broken", "exit 127"), architecture(), Optional.empty()));
         var heard = open(connector, FIRST);
         assertThat(executable(heard).startsWith(sshd.nodes())).isFalse();
 

@@ -36,6 +36,7 @@ final class TextInShellIT {
             var connection = ShellSession.open(
                     SshSettings.of(sshd.user(), sshd.port(), sshd.identityFile(), sshd.knownHostsFile()),
                     new ShellSession.Login(sshd.user(), "127.0.0.1", sshd.port()),
+                    List.of(),
                     Duration.ofSeconds(30));
             try (var session = ((Connection.Opened) connection).session()) {
                 assertThat(session.run("printf '<%s>' \"$@\"", arguments))

@@ -95,7 +95,10 @@ public final class Sites {
                 live.refusal(),
                 live.conditions(),
                 live.disks(),
-                Optional.of(status));
+                Optional.of(status),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** At the east, after its checkpoint: it stops at 12, and issues the token at 13. */
@@ -161,6 +164,11 @@ public final class Sites {
                 at(second),
                 List.of(),
                 List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 at(second));
     }
 

@@ -199,7 +199,7 @@ public final class SampleEvents {
                         FIRST, ONE, "beyond-rpo", "every candidate is too far behind", evidence(), verdicts(), at(14)),
                 new LeaderRestartOrdered(
                         operation(2), FIRST, ONE, evidence(), verdicts(), "no standby has all of its WAL", at(15)),
-                new LeaderRecovered(FIRST, ONE, "PostgreSQL accepts writes again", at(16)),
+                new LeaderRecovered(FIRST, ONE, "PostgreSQL accepts writes again", Optional.empty(), at(16)),
                 new LeaderRecovered(FIRST, ONE, "well again", Optional.of(new Timeline(2)), at(16)),
                 new FailoverStarted(
                         operation(3),
@@ -211,6 +211,11 @@ public final class SampleEvents {
                         at(18),
                         evidence(),
                         verdicts(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
                         at(19)),
                 new FailoverAbandoned(operation(3), SECOND, TWO, "it was not promoted within 15 s", at(20)),
                 new LeaderPromoted(operation(3), SECOND, TWO, new Timeline(2), at(21)),
@@ -260,8 +265,8 @@ public final class SampleEvents {
                 new InstanceRemoved(THREE, false, at(30)),
                 new RolloutStarted(operation(10), List.of("max_connections", "work_mem"), at(30)),
                 new InstanceTaskStarted(operation(11), TWO, TaskKind.RESTART, at(30)).because("it waits for that"),
-                new RolloutCompleted(operation(10), List.of(ONE, TWO), at(31)),
-                new RolloutAbandoned(operation(10), "pg-test-2 did not come back", at(31)),
+                new RolloutCompleted(operation(10), List.of(ONE, TWO), Optional.empty(), at(31)),
+                new RolloutAbandoned(operation(10), "pg-test-2 did not come back", Optional.empty(), at(31)),
                 new RolloutStarted(
                         operation(30),
                         List.of(),
@@ -314,7 +319,8 @@ public final class SampleEvents {
                         Optional.of(Lsn.parse("0/30000A0")),
                         Optional.of("no space"),
                         Optional.empty(),
-                        at(31)),
+                        at(31),
+                        Optional.empty()),
                 new MajorUpgradeEnded(operation(30), false, "the upgrade was refused", at(31)),
                 new PasswordRotationStarted(
                         operation(20),
@@ -474,6 +480,9 @@ public final class SampleEvents {
                         verdicts(),
                         Optional.of(StandbySet.of(List.of(THREE))),
                         Optional.of(43L),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
                         at(25))
                 .having(Optional.of(new SharedWal(FOURTH, new Timeline(3), Lsn.parse("16/B374D848"))))
                 .affirmedAt(Optional.of(41L));

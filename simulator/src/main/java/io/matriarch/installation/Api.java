@@ -40,11 +40,6 @@ public final class Api implements AutoCloseable {
             .connectTimeout(Duration.ofSeconds(5))
             .build();
 
-    /** One that listens on a loopback address and asks nobody who he is. */
-    public Api(URI base, ClusterName cluster) {
-        this(base, cluster, "");
-    }
-
     /**
      * One that lets in who knows the token.
      *

@@ -22,11 +22,6 @@ import java.util.TreeSet;
  */
 public record OwnView(AgentConfig config, Optional<Assignment> assignment, AgentReport report, boolean replaced) {
 
-    /** The view of an agent that knows of no successor. */
-    public OwnView(AgentConfig config, Optional<Assignment> assignment, AgentReport report) {
-        this(config, assignment, report, false);
-    }
-
     /**
      * Whether this agent reports to, and obeys, an agent that decides on {@code stored}. An orchestrator without etcd may have told it
      * something newer: to stop because it is being removed, or another durability mode.

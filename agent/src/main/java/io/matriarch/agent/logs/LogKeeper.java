@@ -36,16 +36,7 @@ public final class LogKeeper implements AutoCloseable {
         this.pause = pause;
     }
 
-    /**
-     * Begins to look at them now and then.
-     *
-     * @param instance the directory of the instance
-     */
-    public static LogKeeper start(Path instance, Pause pause) {
-        return start(instance, Optional.empty(), pause);
-    }
-
-    /** The same, and at the files of the collector. */
+    /** Begins to check the logs in the directory {@code instance}, and the collector's files, at intervals. */
     public static LogKeeper start(Path instance, Optional<LogCollector> collector, Pause pause) {
         var keeper = new LogKeeper(instance, collector, pause);
         keeper.thread.start();

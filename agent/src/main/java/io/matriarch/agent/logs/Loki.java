@@ -25,10 +25,6 @@ import java.util.TreeMap;
  */
 record Loki(String endpoint, Map<String, String> headers) {
 
-    Loki(String endpoint) {
-        this(endpoint, Map.of());
-    }
-
     /** With the declared tenant and login. The password is read from its file each time, so that it can be changed. */
     static Loki of(String endpoint, ClusterSettings settings) throws IOException {
         var headers = new TreeMap<String, String>();

@@ -12,7 +12,6 @@ import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.StandbyName;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.defaults.SecretParameters;
 import io.matriarch.protocol.spec.NamedSetting;
@@ -226,14 +225,10 @@ public final class PatroniKeys {
     }
 
     /**
-     * The same history with what is known of who led next, and since when. Of the last line that is {@code leader}; of the others it is what was
-     * told before.
+     * The history with who led next on each line, and since when: {@code leader} on the last, and what was {@code told} on the others.
+     *
+     * @param leader its {@code patroni_name}
      */
-    public static JsonNode succeeded(JsonNode history, JsonNode told, InstanceId leader, Instant since) {
-        return succeeded(history, told, leader.value(), since);
-    }
-
-    /** The same by the leader's {@code patroni_name}. */
     public static JsonNode succeeded(JsonNode history, JsonNode told, String leader, Instant since) {
         var lines = JSON.arrayNode();
         for (var line : history) {

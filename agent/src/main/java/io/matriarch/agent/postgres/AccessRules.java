@@ -63,29 +63,6 @@ public record AccessRules(
         encrypted = List.copyOf(encrypted);
     }
 
-    /** Of a cluster that admits other users with SCRAM. */
-    public AccessRules(
-            NodeAddress own,
-            List<Member> members,
-            String osUser,
-            RoleName replicator,
-            AccessSpec declared,
-            Standing standing,
-            List<NodeAddress> encrypted) {
-        this(own, members, osUser, replicator, declared, standing, encrypted, "scram-sha-256");
-    }
-
-    /** Of a cluster without TLS. */
-    public AccessRules(
-            NodeAddress own,
-            List<Member> members,
-            String osUser,
-            RoleName replicator,
-            AccessSpec declared,
-            Standing standing) {
-        this(own, members, osUser, replicator, declared, standing, List.of());
-    }
-
     /**
      * What decides which rules hold on an instance.
      *
@@ -415,12 +392,7 @@ public record AccessRules(
                 .toList();
     }
 
-    /** The text of pg_ident.conf: the account that runs the server may be the superuser. */
-    String identities() {
-        return identities(osUser);
-    }
-
-    /** The same, and so may the account of the agent, which is root if it is another. */
+    /** The text of pg_ident.conf. The server's account may log in as the superuser, and so may the agent's, which is root if it is another. */
     String identities(String agentUser) {
         return "# Written by Matriarch; changes made here are lost.\n"
                 + Stream.of(osUser, agentUser)

@@ -11,8 +11,6 @@ import java.util.Optional;
 /** Whether a server can stream from a leader, by what both know of their pasts. Pure. */
 public final class Fitness {
 
-    private static final Lsn OPEN = new Lsn(-1L);
-
     private Fitness() {}
 
     /**
@@ -113,10 +111,5 @@ public final class Fitness {
         }
         stretches.add(new Stretch(history.current(), begin, end));
         return stretches;
-    }
-
-    /** The past of a server that is still being written. */
-    static Past growing(SystemIdentifier system, TimelineHistory history) {
-        return new Past(system, history, OPEN);
     }
 }

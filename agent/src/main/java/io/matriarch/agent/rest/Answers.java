@@ -47,11 +47,6 @@ final class Answers {
         return path.length() > 1 && path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     }
 
-    /** The answer to a GET of {@code path} with its decoded query. */
-    static Answer of(String path, SortedMap<String, String> query, Snapshot seen, Inquiry inquiry, long now) {
-        return of(path, query, seen, inquiry, now, true);
-    }
-
     /** @param withBody false leaves out the body of a health check, which can take a read from etcd */
     static Answer of(
             String path, SortedMap<String, String> query, Snapshot seen, Inquiry inquiry, long now, boolean withBody) {

@@ -1,7 +1,6 @@
 package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.internal.access.AdmittedNetworks;
-import io.matriarch.agent.internal.access.HostAccess;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -10,21 +9,6 @@ import java.util.stream.Stream;
 public final class Entourage {
 
     private Entourage() {}
-
-    /** All that shall run; a program that is not among them is stopped. */
-    public static List<Sidecar> of(Situation situation) {
-        return situation.retired()
-                ? List.of()
-                : Stream.concat(
-                                withoutPoolers(
-                                        situation,
-                                        true,
-                                        List.of(),
-                                        HostAccess.unknown().admitted(situation.config()))
-                                        .stream(),
-                                Pgbouncer.of(situation).stream())
-                        .toList();
-    }
 
     /**
      * These depend only on the configuration and on who is primary.

@@ -36,16 +36,6 @@ public record Situation(
         this(config, leader, betweenLeaders, serverAway, retired, otherSite, Optional.empty());
     }
 
-    /** In a cluster that passes no clients on. */
-    public Situation(
-            AgentConfig config,
-            Optional<InstanceId> leader,
-            boolean betweenLeaders,
-            Optional<Boolean> serverAway,
-            boolean retired) {
-        this(config, leader, betweenLeaders, serverAway, retired, Optional.empty());
-    }
-
     /** What nobody knows now is still as it was: who leads, and whether the server is away. */
     public Situation orAsBefore(Situation before) {
         return new Situation(

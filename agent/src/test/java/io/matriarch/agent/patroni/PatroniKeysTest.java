@@ -34,7 +34,8 @@ class PatroniKeysTest {
                 PatroniKeys.history("1\t0/10\tno recovery target specified\n2\t0/20\tno recovery target specified\n");
         var told = new ObjectMapper()
                 .readTree("[[1,16,\"no recovery target specified\",\"2026-01-01T00:00:00Z\",\"pg-test-2\"]]");
-        assertThat(PatroniKeys.succeeded(history, told, InstanceId.parse("pg-test-1"), Instant.EPOCH)
+        assertThat(PatroniKeys.succeeded(
+                                history, told, InstanceId.parse("pg-test-1").value(), Instant.EPOCH)
                         .toString())
                 .isEqualTo("[[1,16,\"no recovery target specified\",\"2026-01-01T00:00:00Z\",\"pg-test-2\"],"
                         + "[2,32,\"no recovery target specified\",\"1970-01-01T00:00:00Z\",\"pg-test-1\"]]");

@@ -101,7 +101,8 @@ class BackrestIT {
     /** Another cluster, whose superuser has another password. */
     private static void beginsWithABackupIn(Path repository, ClusterName source) {
         var backups = new BackupSpec(Optional.of(repository.toString()), 2, false);
-        var origin = new Origin(source, Restoration.to(new RecoveryTarget.EndOfBackup()));
+        var origin = new Origin(
+                source, Restoration.to(new RecoveryTarget.EndOfBackup()), Optional.empty(), Optional.empty());
         var declared = withBackups(backups)
                 .withInterior(new Interior(List.of(), List.of(), Optional.empty(), Optional.of(origin)));
         try (var herd = Herd.of(1, "", declared, new TreeMap<>())) {

@@ -141,7 +141,9 @@ class ConfigurationTest {
                         "postgres",
                         Interior.USUAL_REPLICATOR,
                         AccessSpec.NONE,
-                        new AccessRules.Standing(DeclaredRole.PRIMARY, false))
+                        new AccessRules.Standing(DeclaredRole.PRIMARY, false),
+                        List.of(),
+                        "scram-sha-256")
                 .hostBased()
                 .replaceAll(" +", " ");
         assertThat(text)

@@ -151,8 +151,11 @@ final class CopyIsolationIT {
     }
 
     private static Interior copyOf(Herd.Animal source, boolean workers) {
-        var origin =
-                new Origin(source.settings().instance().cluster(), Restoration.to(new RecoveryTarget.EndOfBackup()));
+        var origin = new Origin(
+                source.settings().instance().cluster(),
+                Restoration.to(new RecoveryTarget.EndOfBackup()),
+                Optional.empty(),
+                Optional.empty());
         return new Interior(List.of(), List.of(), Optional.empty(), Optional.of(origin.withWorkers(workers)));
     }
 

@@ -83,7 +83,7 @@ class DependenciesIT {
         var declared = ClusterSettings.defaults()
                 .withPeriphery(Periphery.NONE
                         .withPooler(Optional.of(pooler))
-                        .withMetrics(new MetricsSpec(Optional.empty(), Optional.empty())));
+                        .withMetrics(new MetricsSpec(Optional.empty(), Optional.empty(), Optional.empty())));
         try (var herd = Herd.of(1, "", declared, new TreeMap<>(Map.of(monitor, new Secret("monitor"))))) {
             herd.bootstrap(1);
             var one = herd.member(1);
@@ -141,7 +141,7 @@ class DependenciesIT {
         var declared = ClusterSettings.defaults()
                 .withPeriphery(Periphery.NONE
                         .withPooler(Optional.of(new PoolerSpec(6432, PoolMode.SESSION, List.of(pooled), List.of())))
-                        .withMetrics(new MetricsSpec(Optional.empty(), Optional.empty())));
+                        .withMetrics(new MetricsSpec(Optional.empty(), Optional.empty(), Optional.empty())));
         try (var herd = Herd.of(1, "", declared, new TreeMap<>(Map.of(monitor, new Secret("monitor"))))) {
             herd.bootstrap(1);
             var one = herd.member(1);

@@ -185,7 +185,7 @@ class AnswersTest {
                 query.put(pair[0], pair[1]);
             }
         }
-        return Answers.of(parts[0], query, seen, NOBODY, NOW).status();
+        return Answers.of(parts[0], query, seen, NOBODY, NOW, true).status();
     }
 
     @ParameterizedTest
@@ -337,10 +337,10 @@ class AnswersTest {
             var server =
                     server(ServerState.RUNNING, ServerRole.STANDBY, true).with(new Replay(paused, Optional.empty()));
             var seen = snapshot(server, Optional.empty());
-            assertThat(Answers.of("/patroni", new TreeMap<>(), seen, NOBODY, NOW)
+            assertThat(Answers.of("/patroni", new TreeMap<>(), seen, NOBODY, NOW, true)
                             .body())
                     .contains("\"paused\":" + paused);
-            assertThat(Answers.of("/metrics", new TreeMap<>(), seen, NOBODY, NOW)
+            assertThat(Answers.of("/metrics", new TreeMap<>(), seen, NOBODY, NOW, true)
                             .body())
                     .contains("patroni_xlog_paused{scope=\"pg-test\",name=\"pg-test-1\"} " + (paused ? 1 : 0) + "\n");
         }
@@ -350,12 +350,13 @@ class AnswersTest {
     void aLoopThatStandsStillIsNotAlive() {
         var ttl = CONFIG.lease().ttl().toNanos();
         var query = new TreeMap<String, String>();
-        assertThat(Answers.of("/liveness", query, leader(), NOBODY, NOW + ttl).status())
+        assertThat(Answers.of("/liveness", query, leader(), NOBODY, NOW + ttl, true)
+                        .status())
                 .isEqualTo(503);
-        assertThat(Answers.of("/liveness", query, replica(true), NOBODY, NOW + ttl)
+        assertThat(Answers.of("/liveness", query, replica(true), NOBODY, NOW + ttl, true)
                         .status())
                 .isEqualTo(200);
-        assertThat(Answers.of("/liveness", query, replica(true), NOBODY, NOW + 2 * ttl)
+        assertThat(Answers.of("/liveness", query, replica(true), NOBODY, NOW + 2 * ttl, true)
                         .status())
                 .isEqualTo(503);
     }
@@ -363,7 +364,7 @@ class AnswersTest {
     @Test
     void theStatusBodyIsLikePatronis() throws Exception {
         var body = new ObjectMapper()
-                .readTree(Answers.of("/patroni", new TreeMap<>(), replica(true), NOBODY, NOW)
+                .readTree(Answers.of("/patroni", new TreeMap<>(), replica(true), NOBODY, NOW, true)
                         .body());
         assertThat(body.get("state").asText()).isEqualTo("running");
         assertThat(body.get("role").asText()).isEqualTo("replica");
@@ -392,14 +393,15 @@ class AnswersTest {
                 0);
         assertThat(status("/primary", failsafe)).isEqualTo(200);
         var body = new ObjectMapper()
-                .readTree(Answers.of("/patroni", new TreeMap<>(), failsafe, NOBODY, NOW)
+                .readTree(Answers.of("/patroni", new TreeMap<>(), failsafe, NOBODY, NOW, true)
                         .body());
         assertThat(body.get("failsafe_mode_is_active").asBoolean()).isTrue();
         assertThat(body.get("cluster_unlocked").asBoolean()).isTrue();
-        assertThat(Answers.of("/metrics", new TreeMap<>(), failsafe, NOBODY, NOW)
+        assertThat(Answers.of("/metrics", new TreeMap<>(), failsafe, NOBODY, NOW, true)
                         .body())
                 .contains("patroni_failsafe_mode_is_active{scope=\"pg-test\",name=\"pg-test-1\"} 1\n");
-        assertThat(Answers.of("/metrics", new TreeMap<>(), seen, NOBODY, NOW).body())
+        assertThat(Answers.of("/metrics", new TreeMap<>(), seen, NOBODY, NOW, true)
+                        .body())
                 .contains("patroni_failsafe_mode_is_active{scope=\"pg-test\",name=\"pg-test-1\"} 0\n");
     }
 
@@ -446,7 +448,7 @@ class AnswersTest {
     @Test
     void aFollowerSaysWhoLeads() throws Exception {
         var body = new ObjectMapper()
-                .readTree(Answers.of("/cluster", new TreeMap<>(), follower(1), NOBODY, NOW)
+                .readTree(Answers.of("/cluster", new TreeMap<>(), follower(1), NOBODY, NOW, true)
                         .body());
         assertThat(body.at("/members/0/role").asText()).isEqualTo("replica");
         assertThat(body.at("/members/1/role").asText()).isEqualTo("leader");
@@ -456,7 +458,7 @@ class AnswersTest {
     @Test
     void theClusterIsWhatTheLeaderSees() throws Exception {
         var body = new ObjectMapper()
-                .readTree(Answers.of("/cluster", new TreeMap<>(), leader(), NOBODY, NOW)
+                .readTree(Answers.of("/cluster", new TreeMap<>(), leader(), NOBODY, NOW, true)
                         .body());
         assertThat(body.at("/members/0/role").asText()).isEqualTo("leader");
         assertThat(body.at("/members/1/role").asText()).isEqualTo("replica");
@@ -472,8 +474,9 @@ class AnswersTest {
                 "members/pg-test-2",
                 "{\"state\":\"running\",\"role\":\"primary\",\"xlog_location\":5700,\"timeline\":2,\"tags\":{}}"));
         var body = new ObjectMapper()
-                .readTree(Answers.of("/cluster", new TreeMap<>(), follower(0), inquiry(keys, Optional.empty()), NOW)
-                        .body());
+                .readTree(
+                        Answers.of("/cluster", new TreeMap<>(), follower(0), inquiry(keys, Optional.empty()), NOW, true)
+                                .body());
         assertThat(body.get("members").toString())
                 .isEqualTo(
                         "[{\"name\":\"pg-test-1\",\"role\":\"sync_standby\",\"quorum_standby\":true,\"state\":\"streaming\","
@@ -517,12 +520,15 @@ class AnswersTest {
                 JsonNodeFactory.instance.arrayNode(),
                 0);
         for (var path : List.of("/patroni", "/cluster", "/config")) {
-            assertThat(Answers.of(path, new TreeMap<>(), seen, NOBODY, NOW).body())
+            assertThat(Answers.of(path, new TreeMap<>(), seen, NOBODY, NOW, true)
+                            .body())
                     .contains("\"pause\":true");
-            assertThat(Answers.of(path, new TreeMap<>(), usual, NOBODY, NOW).body())
+            assertThat(Answers.of(path, new TreeMap<>(), usual, NOBODY, NOW, true)
+                            .body())
                     .doesNotContain("pause\":true");
         }
-        assertThat(Answers.of("/metrics", new TreeMap<>(), seen, NOBODY, NOW).body())
+        assertThat(Answers.of("/metrics", new TreeMap<>(), seen, NOBODY, NOW, true)
+                        .body())
                 .contains("patroni_is_paused{scope=\"pg-test\",name=\"pg-test-1\"} 1\n");
         assertThat(PatroniKeys.member(seen.report(), paused)).contains("\"pause\":true");
     }
@@ -530,11 +536,11 @@ class AnswersTest {
     @Test
     void sinceWhenPostgresqlRunsIsLookedUp() throws Exception {
         var inquiry = inquiry(new TreeMap<>(), Optional.of(Instant.EPOCH.plusSeconds(7)));
-        assertThat(Answers.of("/metrics", new TreeMap<>(), leader(), inquiry, NOW)
+        assertThat(Answers.of("/metrics", new TreeMap<>(), leader(), inquiry, NOW, true)
                         .body())
                 .contains("patroni_postmaster_start_time{scope=\"pg-test\",name=\"pg-test-1\"} 7\n");
         assertThat(new ObjectMapper()
-                        .readTree(Answers.of("/patroni", new TreeMap<>(), leader(), inquiry, NOW)
+                        .readTree(Answers.of("/patroni", new TreeMap<>(), leader(), inquiry, NOW, true)
                                 .body())
                         .get("postmaster_start_time")
                         .asText())
@@ -543,8 +549,8 @@ class AnswersTest {
 
     @Test
     void metricsCarryPatronisNamesAndOurLabels() {
-        var text =
-                Answers.of("/metrics", new TreeMap<>(), leader(), NOBODY, NOW).body();
+        var text = Answers.of("/metrics", new TreeMap<>(), leader(), NOBODY, NOW, true)
+                .body();
         assertThat(text)
                 .contains("patroni_primary{scope=\"pg-test\",name=\"pg-test-1\"} 1\n")
                 .contains("patroni_postgres_running{scope=\"pg-test\",name=\"pg-test-1\"} 1\n")

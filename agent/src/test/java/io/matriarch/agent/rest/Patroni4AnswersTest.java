@@ -180,7 +180,8 @@ class Patroni4AnswersTest {
                 seen,
                 new OnlyTheSyncKey(
                         Optional.of(StandbyRecord.settled(new Epoch(3), synchronous)), Optional.empty(), Instant.EPOCH),
-                0);
+                0,
+                true);
     }
 
     private record OnlyTheSyncKey(Optional<StandbyRecord> synchronous, Optional<Instant> startedAt, Instant now)

@@ -184,14 +184,14 @@ final class ExporterQueriesSystemIT {
                 new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(1)),
                 ClusterSettings.defaults()
                         .withMajorVersion(major)
-                        .withPeriphery(
-                                Periphery.NONE.withMetrics(new MetricsSpec(Optional.of(port), Optional.empty()))),
+                        .withPeriphery(Periphery.NONE.withMetrics(
+                                new MetricsSpec(Optional.of(port), Optional.empty(), Optional.empty()))),
                 List.of(),
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>(Map.of(MetricsSpec.ROLE.name(), new Secret(PASSWORD))));
         var sidecar = PostgresExporter.of(
-                        new Situation(config, Optional.empty(), false, Optional.empty(), false),
+                        new Situation(config, Optional.empty(), false, Optional.empty(), false, Optional.empty()),
                         PostgresExporter.collectorsOf(program, commands))
                 .orElseThrow();
         var home = Files.createDirectory(directory.resolve("exporter-" + port));

@@ -198,6 +198,6 @@ class HaproxyIT {
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>());
-        return new Situation(config, Optional.of(self.instance()), false, Optional.empty(), false);
+        return new Situation(config, Optional.of(self.instance()), false, Optional.empty(), false, Optional.empty());
     }
 }

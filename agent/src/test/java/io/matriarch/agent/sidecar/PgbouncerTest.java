@@ -54,7 +54,8 @@ class PgbouncerTest {
             boolean betweenLeaders,
             Optional<Boolean> serverAway,
             Optional<PoolerSpec.Encryption> encryption) {
-        return Pgbouncer.of(new Situation(config(encryption), Optional.of(leader), betweenLeaders, serverAway, false));
+        return Pgbouncer.of(new Situation(
+                config(encryption), Optional.of(leader), betweenLeaders, serverAway, false, Optional.empty()));
     }
 
     private static AgentConfig config(Optional<PoolerSpec.Encryption> encryption) {
@@ -153,7 +154,8 @@ class PgbouncerTest {
         var config = config(Optional.empty())
                 .with(new TlsConfig(certificate, "roots", TlsConfig.Mode.REQUIRED, new TreeMap<>(), List.of()));
 
-        assertThat(Pgbouncer.of(new Situation(config, Optional.of(OTHER), false, Optional.empty(), false)))
+        assertThat(Pgbouncer.of(
+                        new Situation(config, Optional.of(OTHER), false, Optional.empty(), false, Optional.empty())))
                 .extracting(pooler -> line(pooler, "pgbouncer.ini", "client_tls_ca_file"))
                 .containsExactly("client_tls_ca_file = root.crt", "client_tls_ca_file = root.crt");
     }
@@ -188,7 +190,8 @@ class PgbouncerTest {
 
     @Test
     void aVersionGetsOnlyTheSettingsThatItKnows() {
-        var situation = new Situation(config(Optional.empty()), Optional.of(SELF), false, Optional.empty(), false);
+        var situation = new Situation(
+                config(Optional.empty()), Optional.of(SELF), false, Optional.empty(), false, Optional.empty());
         var files = Pgbouncer.of(situation, Optional.empty(), HostAccess.unknown())
                 .getLast()
                 .files();

@@ -110,7 +110,7 @@ final class PoolerLoginsIT {
 
     @AfterEach
     void stop() throws IOException {
-        keeper.consider(new Situation(config(), Optional.empty(), false, Optional.empty(), true));
+        keeper.consider(new Situation(config(), Optional.empty(), false, Optional.empty(), true, Optional.empty()));
         keeper.close();
         releaseLogins();
         oldHost.close();
@@ -222,8 +222,8 @@ final class PoolerLoginsIT {
     }
 
     private void configure(Member primary, String... databases) {
-        keeper.consider(
-                new Situation(config(databases), Optional.of(primary.instance()), false, Optional.empty(), false));
+        keeper.consider(new Situation(
+                config(databases), Optional.of(primary.instance()), false, Optional.empty(), false, Optional.empty()));
         keeper.settle(LIMIT);
     }
 

@@ -23,7 +23,7 @@ class PostgresExporterTest {
 
     private static final ClusterSettings WITH_PG_EXPORTER = ClusterSettings.defaults()
             .withPeriphery(Periphery.NONE
-                    .withMetrics(new MetricsSpec(Optional.of(9630), Optional.of(9631)))
+                    .withMetrics(new MetricsSpec(Optional.of(9630), Optional.of(9631), Optional.empty()))
                     .withPooler(Optional.of(new PoolerSpec(6432, PoolMode.TRANSACTION, List.of(), List.of()))))
             .withNamed(new TreeMap<>(Map.of("pg_exporter_program", "/opt/pg_exporter")));
 
@@ -45,12 +45,14 @@ class PostgresExporterTest {
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>(Map.of(MetricsSpec.ROLE.name(), new Secret("open sesame"))));
-        return new Situation(config, Optional.of(InstanceId.parse(leader)), false, Optional.empty(), false);
+        return new Situation(
+                config, Optional.of(InstanceId.parse(leader)), false, Optional.empty(), false, Optional.empty());
     }
 
     @Test
     void showsItsPasswordToNobody() {
-        var exporter = exporter(Periphery.NONE.withMetrics(new MetricsSpec(Optional.of(9630), Optional.empty())))
+        var exporter = exporter(Periphery.NONE.withMetrics(
+                        new MetricsSpec(Optional.of(9630), Optional.empty(), Optional.empty())))
                 .orElseThrow();
 
         assertThat(exporter.command())
@@ -74,7 +76,8 @@ class PostgresExporterTest {
     @Test
     void isLeftOutWhereItIsNotWanted() {
         assertThat(exporter(Periphery.NONE)).isEmpty();
-        assertThat(exporter(Periphery.NONE.withMetrics(new MetricsSpec(Optional.empty(), Optional.of(9631)))))
+        assertThat(exporter(Periphery.NONE.withMetrics(
+                        new MetricsSpec(Optional.empty(), Optional.of(9631), Optional.empty()))))
                 .isEmpty();
     }
 

@@ -121,7 +121,8 @@ final class ReplicaLagIT {
                     etcd,
                     Ticker.system()));
         }
-        var situation = new Situation(config(MEMBERS.getFirst()), PRIMARY, false, Optional.empty(), false);
+        var situation =
+                new Situation(config(MEMBERS.getFirst()), PRIMARY, false, Optional.empty(), false, Optional.empty());
         var sidecar = Haproxy.of(situation).orElseThrow();
         assertThat(haproxy.prepare(sidecar)).isEmpty();
         haproxy.start(sidecar);

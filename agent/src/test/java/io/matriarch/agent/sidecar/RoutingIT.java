@@ -235,7 +235,8 @@ class RoutingIT {
         agents.getFirst().stop(0);
         await(1, Server::hasSilentAgent);
         routing = new Routing(directory.resolve("haproxy"), nanos::get, probe);
-        consider(new Situation(situation(1).config(), Optional.empty(), true, Optional.empty(), false));
+        consider(new Situation(
+                situation(1).config(), Optional.empty(), true, Optional.empty(), false, Optional.empty()));
         consider(situation(1));
         assertThat(answers(sessions)).containsOnly(1);
 
@@ -270,8 +271,14 @@ class RoutingIT {
         var standby =
                 settings.withInterior(settings.inside().from(new UpstreamSpec(new NodeAddress("127.7.8.9"), 5432)));
         for (var doubt : List.of(
-                new Situation(usual.config(), usual.leader(), true, Optional.empty(), false),
-                new Situation(usual.config().withHandsOff(), usual.leader(), false, Optional.empty(), false),
+                new Situation(usual.config(), usual.leader(), true, Optional.empty(), false, Optional.empty()),
+                new Situation(
+                        usual.config().withHandsOff(),
+                        usual.leader(),
+                        false,
+                        Optional.empty(),
+                        false,
+                        Optional.empty()),
                 situation(1, standby))) {
             consider(doubt);
             assertThat(answers(connect())).containsOnly(CLOSED);
@@ -416,6 +423,12 @@ class RoutingIT {
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>());
-        return new Situation(config, Optional.of(members.get(primary - 1).instance()), false, Optional.empty(), false);
+        return new Situation(
+                config,
+                Optional.of(members.get(primary - 1).instance()),
+                false,
+                Optional.empty(),
+                false,
+                Optional.empty());
     }
 }

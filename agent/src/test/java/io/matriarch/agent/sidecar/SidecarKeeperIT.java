@@ -201,7 +201,8 @@ class SidecarKeeperIT {
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>());
-        return new Situation(config, Optional.of(InstanceId.parse(leader)), false, Optional.empty(), false);
+        return new Situation(
+                config, Optional.of(InstanceId.parse(leader)), false, Optional.empty(), false, Optional.empty());
     }
 
     private static ServiceSpec service(
@@ -222,8 +223,13 @@ class SidecarKeeperIT {
     @AfterEach
     void stop() throws Exception {
         answering.countDown();
-        keeper.consider(
-                new Situation(situation(Optional.empty()).config(), Optional.empty(), false, Optional.empty(), true));
+        keeper.consider(new Situation(
+                situation(Optional.empty()).config(),
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                true,
+                Optional.empty()));
         keeper.close();
         for (var server : servers) {
             server.close();
@@ -381,7 +387,7 @@ class SidecarKeeperIT {
                 .settings()
                 .around()
                 .withPooler(Optional.of(new PoolerSpec(6432, PoolMode.TRANSACTION, List.of(), List.of())))
-                .withMetrics(new MetricsSpec(Optional.of(9630), Optional.empty()));
+                .withMetrics(new MetricsSpec(Optional.of(9630), Optional.empty(), Optional.empty()));
         keeper.consider(situation(around));
         eventually(() -> assertThat(List.of(6432, 6433, 9630)).allMatch(port -> isListenedTo("127.7.5.11", port)));
         keeper.settle(HUNG);
@@ -430,7 +436,8 @@ class SidecarKeeperIT {
         processes().forEach(SidecarKeeperIT::freeze);
         asserting(NOTICED, () -> assertThat(reported).containsExactly("haproxy does not respond"));
 
-        keeper.consider(new Situation(usual.config().withHandsOff(), usual.leader(), false, Optional.empty(), false));
+        keeper.consider(new Situation(
+                usual.config().withHandsOff(), usual.leader(), false, Optional.empty(), false, Optional.empty()));
         processes().forEach(process -> signal("-CONT", process));
 
         asserting(FOLLOWS, () -> assertThat(reached()).isEmpty());

@@ -115,6 +115,6 @@ class SidecarPortsIT {
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>());
-        return new Situation(config, Optional.of(self.instance()), false, Optional.empty(), retired);
+        return new Situation(config, Optional.of(self.instance()), false, Optional.empty(), retired, Optional.empty());
     }
 }

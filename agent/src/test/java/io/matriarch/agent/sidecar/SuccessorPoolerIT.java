@@ -90,7 +90,8 @@ final class SuccessorPoolerIT {
         }
 
         void learnsOfPrimary(Host primary) {
-            keeper.consider(new Situation(config(), Optional.of(primary.id()), false, Optional.empty(), false));
+            keeper.consider(new Situation(
+                    config(), Optional.of(primary.id()), false, Optional.empty(), false, Optional.empty()));
         }
 
         void learnsOfSuccessor(int epoch, Host next, boolean serverMayWrite) {
@@ -161,7 +162,7 @@ final class SuccessorPoolerIT {
         void close() {
             keeper.close();
             var last = new SidecarKeeper(member.home().directory(), Herd.account(), WAITING, new Troubles());
-            last.consider(new Situation(config(), Optional.empty(), false, Optional.empty(), true));
+            last.consider(new Situation(config(), Optional.empty(), false, Optional.empty(), true, Optional.empty()));
             last.close();
             rest.close();
         }

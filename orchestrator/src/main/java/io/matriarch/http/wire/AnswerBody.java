@@ -74,10 +74,6 @@ public record AnswerBody(
         this(operation, sequence, events, Optional.empty());
     }
 
-    public static AnswerBody of(CommandAnswer.Accepted accepted) {
-        return of(accepted, UnaryOperator.identity());
-    }
-
     /** With the caller in each event, as the journal has it. */
     public static AnswerBody of(CommandAnswer.Accepted accepted, Attribution by) {
         return of(accepted, event -> AttributedEvent.addTo(event, by));

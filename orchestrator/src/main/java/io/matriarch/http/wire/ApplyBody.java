@@ -44,19 +44,6 @@ public record ApplyBody(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<PlanBody>> plans)
         implements Planned {
 
-    /** Without plans. */
-    public ApplyBody(
-            String file,
-            boolean dryRun,
-            boolean changes,
-            List<Step> steps,
-            List<Notice> notices,
-            List<Cluster> clusters,
-            Optional<String> continueAfter,
-            Optional<List<DestructionBody>> destroys) {
-        this(file, dryRun, changes, steps, notices, clusters, continueAfter, destroys, Optional.empty());
-    }
-
     /** The kind of a step that repairs what was changed by hand. */
     public static final String REPAIR = "repair";
 
@@ -64,29 +51,6 @@ public record ApplyBody(
         steps = List.copyOf(steps);
         notices = List.copyOf(notices);
         clusters = List.copyOf(clusters);
-    }
-
-    /** Without a statement of what it destroys. */
-    public ApplyBody(
-            String file,
-            boolean dryRun,
-            boolean changes,
-            List<Step> steps,
-            List<Notice> notices,
-            List<Cluster> clusters,
-            Optional<String> continueAfter) {
-        this(file, dryRun, changes, steps, notices, clusters, continueAfter, Optional.empty());
-    }
-
-    /** With no cluster remaining. */
-    public ApplyBody(
-            String file,
-            boolean dryRun,
-            boolean changes,
-            List<Step> steps,
-            List<Notice> notices,
-            List<Cluster> clusters) {
-        this(file, dryRun, changes, steps, notices, clusters, Optional.empty());
     }
 
     /** This plan with the answers of the next part too. */
@@ -192,11 +156,6 @@ public record ApplyBody(
             @Is(InstanceId.class) List<String> instances,
             Optional<AnswerBody> answer,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Durability> durability) {
-
-        /** Without its durability. */
-        public Cluster(String name, List<String> instances, Optional<AnswerBody> answer) {
-            this(name, instances, answer, Optional.empty());
-        }
 
         public Cluster {
             instances = List.copyOf(instances);

@@ -30,28 +30,4 @@ public record HandoverBody(
         Optional<AnswerBody> answer,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<PlanBody>> plans)
-        implements Planned {
-
-    /** Without plans. */
-    public HandoverBody(
-            String cluster,
-            boolean dryRun,
-            List<String> members,
-            List<String> steps,
-            List<String> notes,
-            Optional<AnswerBody> answer,
-            Optional<List<DestructionBody>> destroys) {
-        this(cluster, dryRun, members, steps, notes, answer, destroys, Optional.empty());
-    }
-
-    /** Without a statement of what it destroys. */
-    public HandoverBody(
-            String cluster,
-            boolean dryRun,
-            List<String> members,
-            List<String> steps,
-            List<String> notes,
-            Optional<AnswerBody> answer) {
-        this(cluster, dryRun, members, steps, notes, answer, Optional.empty());
-    }
-}
+        implements Planned {}

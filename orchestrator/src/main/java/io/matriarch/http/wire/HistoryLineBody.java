@@ -18,10 +18,6 @@ import java.util.Optional;
 public record HistoryLineBody(
         long sequence, Instant at, String type, String text, Optional<String> operation, Optional<String> requested) {
 
-    public static HistoryLineBody of(EventLog.Entry entry) {
-        return of(entry, new EventNarrator());
-    }
-
     /** The next line of a history that {@code narrator} has read so far. */
     public static HistoryLineBody of(EventLog.Entry entry, EventNarrator narrator) {
         var json = EventBody.of(entry);

@@ -29,13 +29,7 @@ public interface RepositoryHosts {
                 List<Retention.Stored> backups,
                 Optional<Long> bytes,
                 Optional<Instant> archivedAt)
-                implements Reply {
-
-            /** Of a repository without backups. */
-            public Tried(Optional<String> version, Optional<String> error, Optional<String> info, boolean archives) {
-                this(version, error, info, archives, List.of(), Optional.empty(), Optional.empty());
-            }
-        }
+                implements Reply {}
 
         record Unreachable(String why) implements Reply {}
     }

@@ -112,7 +112,15 @@ class AccessRulesTest {
         var spec = Inventories.orders(declared).spec();
         var members = spec.instances().stream().limit(2).map(Member::of).toList();
         var access = spec.settings().inside().access().orElseThrow();
-        return new AccessRules(own, members, "postgres", Interior.USUAL_REPLICATOR, access, standing)
+        return new AccessRules(
+                        own,
+                        members,
+                        "postgres",
+                        Interior.USUAL_REPLICATOR,
+                        access,
+                        standing,
+                        List.of(),
+                        "scram-sha-256")
                 .hostBased()
                 .lines()
                 .map(line -> line.replaceAll("\\s+", " "))

@@ -34,7 +34,8 @@ class HaproxyTest {
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>());
-        return Haproxy.of(new Situation(config, Optional.of(self.instance()), false, Optional.empty(), false))
+        return Haproxy.of(new Situation(
+                        config, Optional.of(self.instance()), false, Optional.empty(), false, Optional.empty()))
                 .orElseThrow();
     }
 

@@ -303,6 +303,6 @@ final class TextInSidecarsIT {
                 new Secret("s"),
                 new Secret("s"),
                 declared.passwords());
-        return new Situation(config, Optional.of(self.instance()), false, Optional.empty(), false);
+        return new Situation(config, Optional.of(self.instance()), false, Optional.empty(), false, Optional.empty());
     }
 }

@@ -175,7 +175,7 @@ class ClusterMessageSerializerTest {
                 true);
         serialization.verifySerialization(
                 new ClusterActor.ReadCatalog(
-                        instance(2), true, kit.<Catalog>createTestProbe().getRef()),
+                        instance(2), true, kit.<Catalog>createTestProbe().getRef(), Optional.empty()),
                 true);
         serialization.verifySerialization(Catalog.unknown("timed out"), true);
         serialization.verifySerialization(new DriftReport(List.of("role app"), Optional.of("no answer")), true);

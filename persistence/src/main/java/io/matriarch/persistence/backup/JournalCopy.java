@@ -35,12 +35,7 @@ public final class JournalCopy {
      * @param key what was done about the key of its secrets; empty where that was not asked for
      */
     public record Copied(
-            SortedMap<String, Long> rows, SortedMap<ClusterName, Long> events, Optional<KeyTransfer.Result> key) {
-
-        public Copied(SortedMap<String, Long> rows, SortedMap<ClusterName, Long> events) {
-            this(rows, events, Optional.empty());
-        }
-    }
+            SortedMap<String, Long> rows, SortedMap<ClusterName, Long> events, Optional<KeyTransfer.Result> key) {}
 
     /** The last step of a copy, inside its transaction. */
     private interface KeyStep extends Transactions.Work<Optional<KeyTransfer.Result>> {

@@ -426,11 +426,6 @@ public record AgentReport(
             Optional<Long> totalBytes,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Recovered> recovered) {
 
-        /** Any work but a recovery. */
-        public Activity(String what, Optional<Long> doneBytes, Optional<Long> totalBytes) {
-            this(what, doneBytes, totalBytes, Optional.empty());
-        }
-
         public String sentence() {
             return what
                     + doneBytes.map(bytes -> " %d MiB".formatted(bytes >> 20)).orElse("")

@@ -162,11 +162,6 @@ public sealed interface Assignment {
             this(epoch, mayInitialize, system, notBefore, quorum, Optional.empty(), Optional.empty());
         }
 
-        /** Lead without waiting for standbys. */
-        public Lead(Epoch epoch, boolean mayInitialize, Optional<SystemIdentifier> system, Optional<Lsn> notBefore) {
-            this(epoch, mayInitialize, system, notBefore, Optional.empty());
-        }
-
         /** The same with data that was restored. */
         public Lead with(Optional<OperationId> restore) {
             return new Lead(

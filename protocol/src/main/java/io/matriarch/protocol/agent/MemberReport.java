@@ -15,10 +15,4 @@ public record MemberReport(
         long process,
         boolean needsDecider,
         AgentReport report,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Duration> walUnchangedFor) {
-
-    /** Without the age of its WAL. */
-    public MemberReport(long process, boolean needsDecider, AgentReport report) {
-        this(process, needsDecider, report, Optional.empty());
-    }
-}
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Duration> walUnchangedFor) {}

@@ -191,38 +191,6 @@ public record FailoverStarted(
                 at);
     }
 
-    /** With the data that it has. */
-    public FailoverStarted(
-            OperationId operation,
-            Epoch epoch,
-            Optional<InstanceId> from,
-            InstanceId to,
-            String reason,
-            Instant failedAt,
-            Instant suspectedAt,
-            List<Evidence> evidence,
-            List<CandidateVerdict> candidates,
-            Optional<StandbySet> standbys,
-            Optional<Long> revokedAt,
-            Instant at) {
-        this(
-                operation,
-                epoch,
-                from,
-                to,
-                reason,
-                failedAt,
-                suspectedAt,
-                evidence,
-                candidates,
-                standbys,
-                revokedAt,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                at);
-    }
-
     /** The same of a leader that has so much of the old one's WAL. */
     public FailoverStarted having(Optional<SharedWal> wal) {
         return with(wal, affirmedAt);
@@ -275,33 +243,6 @@ public record FailoverStarted(
                 revision,
                 possibleLoss,
                 inputs,
-                at);
-    }
-
-    /** Without acknowledgements of standbys. */
-    public FailoverStarted(
-            OperationId operation,
-            Epoch epoch,
-            Optional<InstanceId> from,
-            InstanceId to,
-            String reason,
-            Instant failedAt,
-            Instant suspectedAt,
-            List<Evidence> evidence,
-            List<CandidateVerdict> candidates,
-            Instant at) {
-        this(
-                operation,
-                epoch,
-                from,
-                to,
-                reason,
-                failedAt,
-                suspectedAt,
-                evidence,
-                candidates,
-                Optional.empty(),
-                Optional.empty(),
                 at);
     }
 }

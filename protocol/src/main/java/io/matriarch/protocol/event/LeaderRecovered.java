@@ -18,10 +18,4 @@ public record LeaderRecovered(
         String how,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> timeline,
         Instant at)
-        implements ClusterEvent {
-
-    /** On the timeline that the journal has. */
-    public LeaderRecovered(Epoch epoch, InstanceId leader, String how, Instant at) {
-        this(epoch, leader, how, Optional.empty(), at);
-    }
-}
+        implements ClusterEvent {}

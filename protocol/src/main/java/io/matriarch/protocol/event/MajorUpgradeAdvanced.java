@@ -49,21 +49,6 @@ public record MajorUpgradeAdvanced(
         orders = Collections.unmodifiableSortedMap(new TreeMap<>(orders));
     }
 
-    /** Without a decision to clone. */
-    public MajorUpgradeAdvanced(
-            OperationId operation,
-            UpgradePhase phase,
-            Epoch epoch,
-            SortedSet<InstanceId> held,
-            SortedMap<InstanceId, UpgradeStep> orders,
-            String summary,
-            Optional<Lsn> endOfWal,
-            Optional<String> failure,
-            Optional<Primary> primary,
-            Instant at) {
-        this(operation, phase, epoch, held, orders, summary, endOfWal, failure, primary, at, Optional.empty());
-    }
-
     /** @param version the major version of its data */
     public record Primary(InstanceId instance, SystemIdentifier system, int version, Timeline timeline) {}
 }

@@ -12,10 +12,4 @@ public record RolloutAbandoned(
         String reason,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RestartScope> scope,
         Instant at)
-        implements ClusterEvent {
-
-    /** Of changed parameters. */
-    public RolloutAbandoned(OperationId operation, String reason, Instant at) {
-        this(operation, reason, Optional.empty(), at);
-    }
-}
+        implements ClusterEvent {}

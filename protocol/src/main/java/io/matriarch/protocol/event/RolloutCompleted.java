@@ -23,9 +23,4 @@ public record RolloutCompleted(
     public RolloutCompleted {
         restarted = List.copyOf(restarted);
     }
-
-    /** Of changed parameters. */
-    public RolloutCompleted(OperationId operation, List<InstanceId> restarted, Instant at) {
-        this(operation, restarted, Optional.empty(), at);
-    }
 }

@@ -110,41 +110,7 @@ public record Observed(Instant since, Key key, Epoch recordedEpoch, List<Node> n
             Optional<Instant> fencedAt,
             boolean fencedSinceReport,
             Optional<StorageReport> storage,
-            Optional<WalPosition> highest) {
-
-        /** With sound storage. */
-        public Node(
-                InstanceId instance,
-                boolean attached,
-                boolean hostAnswers,
-                Instant since,
-                Optional<Instant> reportedAt,
-                Optional<Report> report,
-                Optional<Lsn> lastEnd,
-                Optional<Instant> walProgressAt,
-                Optional<Instant> stoppedSince,
-                Optional<Instant> lastWellAt,
-                Optional<Instant> streamingSeenAt,
-                Optional<Instant> fencedAt,
-                boolean fencedSinceReport) {
-            this(
-                    instance,
-                    attached,
-                    hostAnswers,
-                    since,
-                    reportedAt,
-                    report,
-                    lastEnd,
-                    walProgressAt,
-                    stoppedSince,
-                    lastWellAt,
-                    streamingSeenAt,
-                    fencedAt,
-                    fencedSinceReport,
-                    Optional.empty(),
-                    Optional.empty());
-        }
-    }
+            Optional<WalPosition> highest) {}
 
     /**
      * The last report of an agent; see {@link AgentReport} and {@link PostgresReport}.

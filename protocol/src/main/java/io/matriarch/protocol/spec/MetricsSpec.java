@@ -29,11 +29,6 @@ public record MetricsSpec(
         return declared > 2 * INNER_PORT_DISTANCE ? declared - INNER_PORT_DISTANCE : declared + INNER_PORT_DISTANCE;
     }
 
-    /** With the usual port for logs. */
-    public MetricsSpec(Optional<Integer> postgresPort, Optional<Integer> poolerPort) {
-        this(postgresPort, poolerPort, Optional.empty());
-    }
-
     /** As whom exporters log in: it sees everything about the server, and nothing that is in it. */
     public static final RoleSpec ROLE = new RoleSpec(
             new RoleName("dbuser_monitor"),

@@ -25,16 +25,6 @@ public record Origin(
         workers = workers.filter(run -> !run);
     }
 
-    /** Of a cluster that has background workers. */
-    public Origin(ClusterName cluster, Restoration restoration, Optional<Boolean> archive) {
-        this(cluster, restoration, archive, Optional.empty());
-    }
-
-    /** Of a cluster that archives to the repositories that it owns. */
-    public Origin(ClusterName cluster, Restoration restoration) {
-        this(cluster, restoration, Optional.empty());
-    }
-
     public boolean archives() {
         return archive.isEmpty();
     }

@@ -68,9 +68,10 @@ class AgentMessagesTest {
                 Stream.of(
                         new ToAgent.Hello(ToAgent.PROTOCOL_VERSION, "orchestrator-1"),
                         new ToAgent.Configure(config()),
-                        new ToAgent.Assign(new Assignment.Lead(new Epoch(2), true, SYSTEM, Optional.of(new Lsn(-1)))),
-                        new ToAgent.Assign(
-                                new Assignment.Lead(new Epoch(2), false, Optional.empty(), Optional.empty())),
+                        new ToAgent.Assign(new Assignment.Lead(
+                                new Epoch(2), true, SYSTEM, Optional.of(new Lsn(-1)), Optional.empty())),
+                        new ToAgent.Assign(new Assignment.Lead(
+                                new Epoch(2), false, Optional.empty(), Optional.empty(), Optional.empty())),
                         new ToAgent.Assign(new Assignment.Follow(new Epoch(2), FIRST, ADDRESS, 5432, true, SYSTEM)),
                         new ToAgent.Assign(new Assignment.Rest(Epoch.NONE)),
                         new ToAgent.Consider(APPEAL),
@@ -228,7 +229,7 @@ class AgentMessagesTest {
                         Optional.empty()),
                 Optional.of(new Epoch(3)),
                 Duration.ofMillis(7_400),
-                Optional.of(new AgentReport.Activity("clone", Optional.of(10L), Optional.empty())),
+                Optional.of(new AgentReport.Activity("clone", Optional.of(10L), Optional.empty(), Optional.empty())),
                 List.of(new AgentReport.Outcome(OPERATION, Optional.of("disk full"))),
                 Optional.of("waiting"));
     }

@@ -226,6 +226,9 @@ class ClusterStateTest {
                 List.of(),
                 Optional.of(others),
                 Optional.of(7L),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 T));
         assertThat(failingOver.standbys()).isEqualTo(others);
         assertThat(failingOver.change())
@@ -404,6 +407,11 @@ class ClusterStateTest {
                 T,
                 List.of(),
                 List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 T);
     }
 

@@ -208,7 +208,7 @@ final class RandomEvents {
             case 6 -> new InstanceJoined(d.id(), d.timeline(), "streamed", d.at());
             case 7 -> new InstanceLost(d.id(), "silence", d.at());
             case 8 -> new LeaderSuspected(d.epochOf(), d.id(), d.at(), List.of(), d.at());
-            case 9 -> new LeaderRecovered(d.epochOf(), d.id(), "answers", d.at());
+            case 9 -> new LeaderRecovered(d.epochOf(), d.id(), "answers", Optional.empty(), d.at());
             case 10 ->
                 new LeaderRestartOrdered(d.operationId(), d.epochOf(), d.id(), List.of(), List.of(), "crashed", d.at());
             case 11 -> new FailoverDeferred(d.epochOf(), d.id(), "lease-held", "held", List.of(), d.at());
@@ -224,6 +224,11 @@ final class RandomEvents {
                                 d.at(),
                                 List.of(),
                                 List.of(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
                                 d.at())
                         .affirmedAt(Optional.of((long) d.second()));
             default -> rest(d);
@@ -271,8 +276,8 @@ final class RandomEvents {
             case 31 -> new InstanceHealthChanged(d.id(), Optional.of("commits hang"), d.at());
             case 32 -> new SwitchoverPrepared(d.operationId(), d.otherId(), d.at());
             case 33 -> new RolloutStarted(d.operationId(), List.of("work_mem"), d.at());
-            case 34 -> new RolloutCompleted(d.operationId(), List.of(d.id()), d.at());
-            case 35 -> new RolloutAbandoned(d.operationId(), "late", d.at());
+            case 34 -> new RolloutCompleted(d.operationId(), List.of(d.id()), Optional.empty(), d.at());
+            case 35 -> new RolloutAbandoned(d.operationId(), "late", Optional.empty(), d.at());
             case 36 -> new InstanceRedeclared(spec(d), d.at());
             case 37 ->
                 new PromotionStarted(
@@ -322,7 +327,8 @@ final class RandomEvents {
                         Optional.empty(),
                         Optional.of(
                                 new MajorUpgradeAdvanced.Primary(d.id(), new SystemIdentifier("18"), 18, d.timeline())),
-                        d.at());
+                        d.at(),
+                        Optional.empty());
             case 57 -> new MajorUpgradeEnded(d.operationId(), true, "done", d.at());
             case 58 -> new InstanceRebuildStarted(d.id(), rebuild(Rebuild.Method.CLONE, d.epochOf()), d.at());
             case 59 -> new InstanceRebuildRefused(d.id(), rebuild(Rebuild.Method.KEEP, d.epochOf()), d.at());

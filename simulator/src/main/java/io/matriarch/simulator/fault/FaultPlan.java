@@ -3,7 +3,6 @@ package io.matriarch.simulator.fault;
 import io.matriarch.protocol.Require;
 import io.matriarch.simulator.fault.internal.OperatorCommand;
 import io.matriarch.simulator.fault.internal.SyncLayout;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -75,13 +74,6 @@ public record FaultPlan(
     /** Whether agents start by themselves and decide when no orchestrator does. */
     public boolean agentsDecide() {
         return faults.stream().anyMatch(planned -> planned.fault() instanceof Fault.Unattended);
-    }
-
-    /** The plan without its {@code index}-th fault. */
-    public FaultPlan without(int index) {
-        var rest = new ArrayList<>(faults);
-        rest.remove(index);
-        return with(rest);
     }
 
     /** The plan with other faults. */

@@ -56,49 +56,6 @@ public record Report(
         mutants = List.copyOf(mutants);
     }
 
-    /** One without exemptions and needless failovers. */
-    public Report(
-            int format,
-            Outcome outcome,
-            int exitCode,
-            String verdict,
-            Run run,
-            Settings settings,
-            Rto rto,
-            Rpo rpo,
-            List<Figure> figures,
-            List<ViolationRow> violations,
-            List<FaultRow> faults,
-            List<WorstSeed> worst,
-            List<Exclusion> exclusions,
-            List<Excuse> excuses,
-            Coverage coverage,
-            List<MutantRow> mutants,
-            Optional<Determinism> determinism,
-            Optional<Live> live) {
-        this(
-                format,
-                outcome,
-                exitCode,
-                verdict,
-                run,
-                settings,
-                rto,
-                rpo,
-                figures,
-                violations,
-                faults,
-                worst,
-                exclusions,
-                excuses,
-                coverage,
-                mutants,
-                determinism,
-                live,
-                new Exemptions(List.of(), List.of()),
-                Optional.empty());
-    }
-
     /**
      * What was run, where.
      *
@@ -144,36 +101,7 @@ public record Report(
             SortedMap<String, DelayRow> calibration,
             long writeBytesPerSecond,
             boolean localClient,
-            boolean heavyTails) {
-
-        /** Of small transactions over the network. */
-        public Settings(
-                long pgRtoMs,
-                long pgRpoBytes,
-                String mode,
-                int leastNodes,
-                int mostNodes,
-                long trialMs,
-                long faultsUntilMs,
-                SortedMap<String, Long> timingsMs,
-                String calibrationName,
-                SortedMap<String, DelayRow> calibration) {
-            this(
-                    pgRtoMs,
-                    pgRpoBytes,
-                    mode,
-                    leastNodes,
-                    mostNodes,
-                    trialMs,
-                    faultsUntilMs,
-                    timingsMs,
-                    calibrationName,
-                    calibration,
-                    0,
-                    false,
-                    false);
-        }
-    }
+            boolean heavyTails) {}
 
     /** A delay of the calibration. */
     public record DelayRow(double p50Ms, double p99Ms) {}
@@ -212,13 +140,7 @@ public record Report(
             long writes,
             Distribution allPerOutage,
             long allLosses,
-            long allWrites) {
-
-        /** Where no loss is under an exemption. */
-        public Rpo(Distribution perOutage, long losses, long writes) {
-            this(perOutage, losses, writes, perOutage, losses, writes);
-        }
-    }
+            long allWrites) {}
 
     /** Where an invariant or {@code pg_rpo} did not hold and the trial passed all the same. */
     public record Exemptions(List<ExemptionRow> knownBugs, List<ExemptionRow> designLimits) {

@@ -31,17 +31,6 @@ public record Laboratory(
         OtherJvm other,
         Optional<ExemptionBudget> budget) {
 
-    /** One without a budget of exemptions. */
-    public Laboratory(
-            Supplier<? extends TrialRunner> runners,
-            Ticker wall,
-            Ticker processor,
-            Supplier<List<StoredPlan>> corpus,
-            MutantHunt mutants,
-            OtherJvm other) {
-        this(runners, wall, processor, corpus, mutants, other, Optional.empty());
-    }
-
     /** Plants each known bug and looks whether it is noticed. */
     @FunctionalInterface
     public interface MutantHunt {

@@ -96,7 +96,10 @@ class AllIsWellInTheEndTest {
                 Optional.of(new Timeline(1)),
                 Optional.of(0L),
                 new Epoch(epoch),
-                note);
+                note,
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
         truth.view = Optional.of(new ClusterView(story.state(), 1, List.of(row)));
         return story.end(truth);
     }

@@ -76,8 +76,8 @@ class DeclarationsAreHeededTest {
         declared(LOSES_NOTHING)
                 .tells(
                         A,
-                        new ToAgent.Assign(
-                                new Assignment.Lead(new Epoch(1), false, Optional.empty(), Optional.empty())))
+                        new ToAgent.Assign(new Assignment.Lead(
+                                new Epoch(1), false, Optional.empty(), Optional.empty(), Optional.empty())))
                 .violates(Invariant.LOSS_WITHIN_RPO, "pg-test-1 was assigned the wrong durability mode: Lead");
     }
 

@@ -81,6 +81,11 @@ class OperationCheckersTest {
                 now,
                 List.of(new Evidence.OrderedByOperator(true, now)),
                 List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 now);
         commits.on(1, new Happening.EventPersisted("cluster|pg-sim", 1, "writer", forced));
         leads(TWO);

@@ -103,12 +103,13 @@ class OrdersAreCarriedOutTest {
     @Test
     void noticesParametersThatCountAsEverywhereThoughARestartHasFailed() {
         var story = withoutB();
-        story.persists(new RolloutCompleted(story.operation(), List.of(B), story.now()))
+        story.persists(new RolloutCompleted(story.operation(), List.of(B), Optional.empty(), story.now()))
                 .violates(RULE, "the restart of pg-test-2 failed");
         var next = withoutB();
-        next.persists(new RolloutAbandoned(next.operation(), "pg-test-2 was not restarted", next.now()))
+        next.persists(new RolloutAbandoned(
+                        next.operation(), "pg-test-2 was not restarted", Optional.empty(), next.now()))
                 .persists(new RolloutStarted(next.operation(), List.of("shared_buffers"), next.now()))
-                .persists(new RolloutCompleted(next.operation(), List.of(B), next.now()))
+                .persists(new RolloutCompleted(next.operation(), List.of(B), Optional.empty(), next.now()))
                 .keeps(RULE);
     }
 
@@ -128,13 +129,13 @@ class OrdersAreCarriedOutTest {
         if (!beganIt) {
             story.persists(restart);
         }
-        story.persists(new RolloutAbandoned(first, "superseded", story.now()))
+        story.persists(new RolloutAbandoned(first, "superseded", Optional.empty(), story.now()))
                 .persists(new RolloutStarted(second, List.of("shared_buffers"), story.now()));
         if (beganIt) {
             story.persists(restart);
         }
         return story.persists(new InstanceTaskFailed(restart.operation(), B, "its agent is unreachable", story.now()))
-                .persists(new RolloutCompleted(second, List.of(), story.now()));
+                .persists(new RolloutCompleted(second, List.of(), Optional.empty(), story.now()));
     }
 
     @Test
@@ -143,11 +144,11 @@ class OrdersAreCarriedOutTest {
         var pending = new TreeMap<>(Map.of("shared_buffers", "128MB"));
         var waiting = server.with(new ParameterReport(Optional.empty(), pending, List.of(), new TreeMap<>()));
         var early = wanting(new Fault.ParametersChanged()).hears(B, 1, waiting).at(25);
-        early.persists(new RolloutCompleted(early.operation(), List.of(B), early.now()))
+        early.persists(new RolloutCompleted(early.operation(), List.of(B), Optional.empty(), early.now()))
                 .violates(RULE, "pg-test-2 has a pending restart");
         var done = wanting(new Fault.ParametersChanged()).hears(B, 1, waiting).at(25);
         done.hears(B, 1, server)
-                .persists(new RolloutCompleted(done.operation(), List.of(B), done.now()))
+                .persists(new RolloutCompleted(done.operation(), List.of(B), Optional.empty(), done.now()))
                 .keeps(RULE);
     }
 
@@ -162,7 +163,7 @@ class OrdersAreCarriedOutTest {
         var server = Story.server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), 100);
         var story = wanting(new Fault.ParametersChanged())
                 .hears(B, 1, server.with(new ParameterReport(read, new TreeMap<>(), List.of(), new TreeMap<>())));
-        return story.persists(new RolloutCompleted(story.operation(), List.of(), story.now()));
+        return story.persists(new RolloutCompleted(story.operation(), List.of(), Optional.empty(), story.now()));
     }
 
     /** It was restarted for other parameters, and did not come up. */

@@ -614,6 +614,11 @@ public final class Story {
                 now(),
                 evidence,
                 candidates,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 decision));
     }
 
@@ -652,7 +657,8 @@ public final class Story {
                         Optional.empty(),
                         Optional.of(new MajorUpgradeAdvanced.Primary(
                                 primary, new SystemIdentifier("8"), 18, new Timeline(1))),
-                        now()));
+                        now(),
+                        Optional.empty()));
     }
 
     public Story heals() {

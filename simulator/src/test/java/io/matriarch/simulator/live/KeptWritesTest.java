@@ -130,6 +130,11 @@ final class KeptWritesTest {
                 Instant.EPOCH,
                 evidence,
                 List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Instant.EPOCH);
         return new Happening.EventPersisted("cluster|pg-live", 9, "orchestrator", event);
     }

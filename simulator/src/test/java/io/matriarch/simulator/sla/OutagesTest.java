@@ -167,7 +167,21 @@ class OutagesTest {
         return persisted(
                         millis,
                         new FailoverStarted(
-                                OPERATION, new Epoch(2), Optional.of(A), B, "", AT, AT, List.of(), List.of(), AT))
+                                OPERATION,
+                                new Epoch(2),
+                                Optional.of(A),
+                                B,
+                                "",
+                                AT,
+                                AT,
+                                List.of(),
+                                List.of(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                AT))
                 .at(millis + 10, new Happening.KeyTaken(B.value(), new Epoch(2), 1))
                 .writable(millis + 50, B)
                 .acknowledged(millis + 70, B);
@@ -266,6 +280,7 @@ class OutagesTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                AT);
+                AT,
+                Optional.empty());
     }
 }

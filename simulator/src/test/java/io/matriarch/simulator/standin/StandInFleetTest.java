@@ -131,7 +131,7 @@ class StandInFleetTest {
     }
 
     private static Assignment lead(long epoch) {
-        return new Assignment.Lead(new Epoch(epoch), true, Optional.empty(), Optional.empty());
+        return new Assignment.Lead(new Epoch(epoch), true, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     private static AgentConfig config(InstanceId instance) {
@@ -153,7 +153,9 @@ class StandInFleetTest {
 
         @Override
         public Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration patience) {
-            return keyIsFree ? new Acquisition.Taken(new LeaseHandle(1, epoch)) : new Acquisition.HeldBy("pg-test-1");
+            return keyIsFree
+                    ? new Acquisition.Taken(new LeaseHandle(1, epoch), Optional.empty())
+                    : new Acquisition.HeldBy("pg-test-1");
         }
 
         @Override

@@ -110,7 +110,8 @@ class StoryTest {
         story.on(seconds(14), new Happening.WriteUnknown(1_204, "nobody answers", 0));
         story.on(seconds(20), new Happening.WriteFailed(1_205, "nobody answers", 0));
         story.on(seconds(21), new Happening.EventPersisted("cluster|pg-sim", 17, "w", started()));
-        var lead = new ToAgent.Assign(new Assignment.Lead(NEXT, false, Optional.empty(), Optional.empty()));
+        var lead = new ToAgent.Assign(
+                new Assignment.Lead(NEXT, false, Optional.empty(), Optional.empty(), Optional.empty()));
         story.on(seconds(21.001), new Happening.Told("orchestrator-1", PG2, lead));
         story.on(seconds(21.0015), new Happening.Told("orchestrator-1", PG2, lead));
         story.on(
@@ -143,6 +144,11 @@ class StoryTest {
                         Optional.of(new Lsn(0x300)),
                         Optional.empty(),
                         Optional.of(16L))),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 at);
     }
 

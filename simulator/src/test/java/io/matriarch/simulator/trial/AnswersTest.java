@@ -79,6 +79,9 @@ class AnswersTest {
                 Optional.empty(),
                 Optional.of(lagBytes),
                 new Epoch(1),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
                 Optional.empty());
         return Answers.complaint(new ClusterView(ClusterState.unknown(CLUSTER), 7, List.of(row)), B, 100, 200);
     }

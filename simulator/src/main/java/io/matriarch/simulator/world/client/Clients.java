@@ -37,13 +37,6 @@ public final class Clients {
     private long writes;
     private boolean running;
 
-    /**
-     * @param servers all members, in the order in which they are tried
-     */
-    public Clients(VirtualTime time, Chance chance, Network network, History history, List<Server> servers) {
-        this(time, chance, network, history, servers, Workload.REMOTE_ONLY);
-    }
-
     /** @param servers all members, in the order in which they are tried */
     public Clients(
             VirtualTime time,

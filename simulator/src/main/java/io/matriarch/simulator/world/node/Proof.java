@@ -40,16 +40,12 @@ final class Proof {
     private Vouch vouch;
 
     /**
-     * Of an agent that begins now.
+     * For an agent that starts now.
      *
-     * @param found what the deadman says
+     * @param found what the watchdog process says
      * @param held whether its predecessor held the leader key
+     * @param followed whether its predecessor had been told not to lead
      */
-    Proof(Vigil found, boolean held, long now) {
-        this(found, held, false, now);
-    }
-
-    /** @param followed whether its predecessor had been told not to lead */
     Proof(Vigil found, boolean held, boolean followed, long now) {
         var usual = followed && !held ? STANDBY_GRACE : GRACE;
         graceUntil = switch (found) {

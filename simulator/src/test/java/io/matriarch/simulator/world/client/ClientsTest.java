@@ -7,6 +7,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.calibration.Delay;
+import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.WriteAcknowledged;
 import io.matriarch.simulator.history.Happening.WriteFailed;
@@ -32,7 +33,8 @@ class ClientsTest {
     private final List<Happening> heard = new ArrayList<>();
     private final List<Long> heardAt = new ArrayList<>();
     private final List<FakeServer> servers = List.of(new FakeServer(1), new FakeServer(2), new FakeServer(3));
-    private final Clients clients = new Clients(time, chance, network, history, List.copyOf(servers));
+    private final Clients clients =
+            new Clients(time, chance, network, history, List.copyOf(servers), Workload.REMOTE_ONLY);
     private int events;
 
     private enum Mood {

@@ -3,6 +3,7 @@ package io.matriarch.simulator.world.etcd;
 import io.matriarch.agent.LeaseAnswer;
 import io.matriarch.agent.LeaseCall;
 import io.matriarch.lease.LeaderLease.Acquisition;
+import io.matriarch.lease.LeaderLease.Claim;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.lease.LeaderLease.Release;
 import io.matriarch.lease.LeaderLease.Renewal;
@@ -101,7 +102,7 @@ final class EtcdWorld {
     }
 
     Acquisition acquire(VirtualLease lease, long epoch) {
-        return ((LeaseAnswer.Acquired) call(lease, new LeaseCall.Acquire(new Epoch(epoch)))).acquisition();
+        return ((LeaseAnswer.Acquired) call(lease, new LeaseCall.Acquire(new Epoch(epoch), Claim.PLAIN))).acquisition();
     }
 
     LeaseHandle taken(VirtualLease lease, long epoch) {

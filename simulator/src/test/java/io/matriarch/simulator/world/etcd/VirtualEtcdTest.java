@@ -8,6 +8,7 @@ import io.matriarch.lease.EtcdTransaction.Condition;
 import io.matriarch.lease.EtcdTransaction.Operation;
 import io.matriarch.lease.LeaderKeys;
 import io.matriarch.lease.LeaderLease.Acquisition;
+import io.matriarch.lease.LeaderLease.Claim;
 import io.matriarch.lease.LeaderLease.Release;
 import io.matriarch.lease.LeaderLease.Renewal;
 import io.matriarch.protocol.id.Epoch;
@@ -118,7 +119,7 @@ class VirtualEtcdTest {
     void aTransactionThatComesLateIsCarriedOutOnlyIfNothingHasChanged() {
         for (var seed = 0; seed < 100; seed++) {
             var frozen = new EtcdWorld(seed);
-            frozen.send(frozen.first, new LeaseCall.Acquire(new Epoch(1)));
+            frozen.send(frozen.first, new LeaseCall.Acquire(new Epoch(1), Claim.PLAIN));
             while (frozen.etcd.holder().isEmpty() && frozen.time.nowNanos() < 1_000_000L * (seed % 20)) {
                 frozen.time.advance();
             }

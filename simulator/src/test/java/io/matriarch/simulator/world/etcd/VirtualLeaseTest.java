@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.agent.LeaseAnswer;
 import io.matriarch.agent.LeaseCall;
 import io.matriarch.lease.LeaderLease.Acquisition;
+import io.matriarch.lease.LeaderLease.Claim;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.lease.LeaderLease.Publication;
 import io.matriarch.lease.LeaderLease.Release;
@@ -85,8 +86,8 @@ class VirtualLeaseTest {
     void ofTwoWhoAskAtOnceOneTakesTheKey() {
         for (var seed = 0; seed < 50; seed++) {
             var race = new EtcdWorld(seed);
-            var one = race.send(race.first, new LeaseCall.Acquire(new Epoch(1)));
-            var other = race.send(race.second, new LeaseCall.Acquire(new Epoch(1)));
+            var one = race.send(race.first, new LeaseCall.Acquire(new Epoch(1), Claim.PLAIN));
+            var other = race.send(race.second, new LeaseCall.Acquire(new Epoch(1), Claim.PLAIN));
             race.pass(Duration.ofSeconds(2));
 
             assertThat(new LeaseAnswer[] {one.answer, other.answer})
@@ -204,7 +205,7 @@ class VirtualLeaseTest {
 
     @Test
     void anAgentThatIsForgottenHearsNothing() {
-        var awaited = world.send(world.first, new LeaseCall.Acquire(new Epoch(1)));
+        var awaited = world.send(world.first, new LeaseCall.Acquire(new Epoch(1), Claim.PLAIN));
         world.first.forget();
         world.pass(Duration.ofSeconds(5));
 
@@ -214,7 +215,7 @@ class VirtualLeaseTest {
 
     @Test
     void anAgentThatStandsStillGoesOnInTheMiddleOfItsCall() {
-        var awaited = world.send(world.first, new LeaseCall.Acquire(new Epoch(1)));
+        var awaited = world.send(world.first, new LeaseCall.Acquire(new Epoch(1), Claim.PLAIN));
         world.first.freeze(true);
         world.pass(Duration.ofMillis(500));
         assertThat(world.etcd.holder()).isEmpty();

@@ -109,7 +109,8 @@ final class NodeWorld {
     }
 
     static ToAgent lead(long epoch) {
-        return new ToAgent.Assign(new Assignment.Lead(new Epoch(epoch), true, Optional.empty(), Optional.empty()));
+        return new ToAgent.Assign(
+                new Assignment.Lead(new Epoch(epoch), true, Optional.empty(), Optional.empty(), Optional.empty()));
     }
 
     static ToAgent follow(long epoch, InstanceId leader, NodeAddress at) {

@@ -26,7 +26,7 @@ class ProofTest {
             new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(2));
     private static final Epoch EPOCH = new Epoch(1);
 
-    private final Proof proof = new Proof(new Vigil.Rest(), false, 0);
+    private final Proof proof = new Proof(new Vigil.Rest(), false, false, 0);
 
     private static long second(double seconds) {
         return Math.round(seconds * 1e9);
@@ -96,15 +96,15 @@ class ProofTest {
 
     @Test
     void givesAServerThatNobodyWatchesLessWhereItsAgentHeldTheKey() {
-        assertThat(new Proof(new Vigil.Unwatched(), true, 0).exceededBy(second(4), EPOCH, 0))
+        assertThat(new Proof(new Vigil.Unwatched(), true, false, 0).exceededBy(second(4), EPOCH, 0))
                 .isEqualTo(second(3));
-        assertThat(new Proof(new Vigil.Unwatched(), false, 0).exceededBy(second(4), EPOCH, 0))
+        assertThat(new Proof(new Vigil.Unwatched(), false, false, 0).exceededBy(second(4), EPOCH, 0))
                 .isZero();
     }
 
     @Test
     void givesAServerThatIsFoundRunningNoMoreThanWhatWasLeft() {
-        var found = new Proof(new Vigil.Guard(second(1.5)), true, 0);
+        var found = new Proof(new Vigil.Guard(second(1.5)), true, false, 0);
         assertThat(found.exceededBy(second(1.5), EPOCH, 0)).isZero();
         assertThat(found.exceededBy(second(4), EPOCH, 0)).isEqualTo(second(2.5));
     }

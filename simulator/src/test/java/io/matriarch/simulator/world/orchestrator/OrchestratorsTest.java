@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.HandoverWork;
 import io.matriarch.cluster.Surroundings;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
@@ -28,6 +29,7 @@ import io.matriarch.simulator.time.Chance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterAll;
@@ -88,7 +90,9 @@ class OrchestratorsTest {
                             runtime.time(),
                             runtime.time()::nowNanos,
                             () -> new OperationId("op-" + ++ids[0]),
-                            instance -> chance.of("supervisor " + instance));
+                            instance -> chance.of("supervisor " + instance),
+                            Optional.empty(),
+                            HandoverWork.NONE);
                 });
         orchestrators.whenGone(number -> agents.get(number).cutOff());
     }

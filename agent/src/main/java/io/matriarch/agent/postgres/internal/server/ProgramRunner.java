@@ -63,11 +63,6 @@ public final class ProgramRunner {
         return run(words, Map.of(), patience, line -> {});
     }
 
-    /** Runs it with the content of a file as its input, which nobody else can read then. */
-    public Ran run(List<String> words, Path input, Duration patience) {
-        return run(words, Map.of(), input, within(patience), line -> {});
-    }
-
     /** Runs it; {@code errorLine} hears every line of its standard error as it comes, from another thread. */
     public Ran run(List<String> words, Map<String, String> environment, Duration patience, Consumer<String> errorLine) {
         return run(words, environment, NO_INPUT, within(patience), errorLine);

@@ -49,8 +49,11 @@ import org.junit.jupiter.api.Timeout;
 /** Real clusters of one name around one repository. */
 class StanzaOwnershipIT {
 
-    private static final Origin PITR =
-            new Origin(new ClusterName("pg-herd"), Restoration.to(new RecoveryTarget.EndOfBackup()));
+    private static final Origin PITR = new Origin(
+            new ClusterName("pg-herd"),
+            Restoration.to(new RecoveryTarget.EndOfBackup()),
+            Optional.empty(),
+            Optional.empty());
 
     private final List<Herd> herds = new ArrayList<>();
     private final ServerFiles files = new ServerFiles(Herd.account());
@@ -144,7 +147,7 @@ class StanzaOwnershipIT {
     void aCopyUsesASecondRepositoryOfItsOwnUnlessArchivingIsOff() throws IOException {
         production(1);
         var untouched = contents("first");
-        var off = new Origin(PITR.cluster(), PITR.restoration(), Optional.of(false));
+        var off = new Origin(PITR.cluster(), PITR.restoration(), Optional.of(false), Optional.empty());
         var silent = copy(1, withSecond("unused"), off).member(1);
         assertThat(look(silent).trouble().orElseThrow()).contains("pg_pitr.archive: false");
         assertThat(backUp(silent)).asString().contains("pg_pitr.archive: false");
@@ -163,7 +166,7 @@ class StanzaOwnershipIT {
     @Test
     void anOlderInventoryDoesNotTurnArchivingOffAgain() throws IOException {
         production(1);
-        var off = new Origin(PITR.cluster(), PITR.restoration(), Optional.of(false));
+        var off = new Origin(PITR.cluster(), PITR.restoration(), Optional.of(false), Optional.empty());
         var recovered = copy(1, repository("first", 1), off).member(1);
         var created = recovered.settings();
         var lifted = withInterior(

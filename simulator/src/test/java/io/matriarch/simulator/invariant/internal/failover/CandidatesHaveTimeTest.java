@@ -88,7 +88,21 @@ class CandidatesHaveTimeTest {
         var story = chosen();
         var now = story.now();
         var started = new FailoverStarted(
-                AGENTS_OPERATION, new Epoch(2), Optional.of(A), B, "crashed", now, now, List.of(), List.of(), now);
+                AGENTS_OPERATION,
+                new Epoch(2),
+                Optional.of(A),
+                B,
+                "crashed",
+                now,
+                now,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                now);
         return story.happens(new Happening.EventPersisted(Happening.AGENTS, 0, "an agent", started));
     }
 

@@ -228,6 +228,9 @@ class TheMostAdvancedOfThePledgedLeadsTest {
                 verdicts,
                 Optional.of(StandbySet.of(List.of(A))),
                 Optional.of(9L),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 story.now()));
     }
 }

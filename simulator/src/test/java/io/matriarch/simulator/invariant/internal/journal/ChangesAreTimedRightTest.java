@@ -63,6 +63,11 @@ class ChangesAreTimedRightTest {
                 second(suspectedSeconds),
                 List.of(),
                 List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 second(30));
     }
 

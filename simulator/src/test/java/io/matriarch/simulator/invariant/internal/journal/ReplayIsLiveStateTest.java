@@ -31,7 +31,8 @@ class ReplayIsLiveStateTest {
     private static final Invariant RULE = Invariant.REPLAY_IS_LIVE_STATE;
 
     private static ToAgent lead(int epoch, Optional<Lsn> notBefore) {
-        return new ToAgent.Assign(new Assignment.Lead(new Epoch(epoch), false, Optional.empty(), notBefore));
+        return new ToAgent.Assign(
+                new Assignment.Lead(new Epoch(epoch), false, Optional.empty(), notBefore, Optional.empty()));
     }
 
     private static ToAgent follow(int epoch, boolean ready) {

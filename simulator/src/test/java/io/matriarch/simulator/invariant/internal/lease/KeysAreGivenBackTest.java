@@ -52,7 +52,9 @@ class KeysAreGivenBackTest {
     @Test
     void isContentWithALeaderThatIsToLeadAgain() {
         aLeaderThatGivesWay()
-                .pledges(A, new Assignment.Lead(new Epoch(3), false, Optional.empty(), Optional.empty()))
+                .pledges(
+                        A,
+                        new Assignment.Lead(new Epoch(3), false, Optional.empty(), Optional.empty(), Optional.empty()))
                 .at(25)
                 .pledges(B, 2)
                 .keeps(RULE);

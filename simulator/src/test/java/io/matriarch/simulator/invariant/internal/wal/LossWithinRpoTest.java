@@ -202,7 +202,8 @@ class LossWithinRpoTest {
     void boundsWhatALeaderAcknowledgedThatWasBackAndCouldNotSaySo() {
         lateLoss(backWithoutEtcd(heldForFenced()), 200).keeps(RULE);
         lateLoss(backWithoutEtcd(heldForFenced()), 3_000_000).violates(RULE, "2999900 bytes");
-        var told = new ToAgent.Assign(new Assignment.Lead(new Epoch(2), false, Optional.empty(), Optional.empty()));
+        var told = new ToAgent.Assign(
+                new Assignment.Lead(new Epoch(2), false, Optional.empty(), Optional.empty(), Optional.empty()));
         lateLoss(backWithoutEtcd(heldForFenced().tells(B, told)), 200).violates(RULE, "pg-test-1 was not fenced");
         lateLoss(heldForFenced().ceases(A).becomesWritable(A, 1, 1, 100), 200)
                 .violates(RULE, "pg-test-1 was not fenced");
