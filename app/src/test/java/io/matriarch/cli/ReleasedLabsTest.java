@@ -32,6 +32,7 @@ import java.security.SecureRandom;
 import java.util.Map;
 import java.util.Objects;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -160,6 +161,17 @@ final class ReleasedLabsTest {
                 .isEqualTo(end.state().epoch().value());
         assertThat(state.leader().map(leader -> leader.instance()))
                 .isEqualTo(end.state().leader().map(leader -> leader.instance()));
+    }
+
+    /** The marks are digests of records' {@code toString()}, so they change with the name of a class or a component. */
+    @Test
+    void theSettingsOfTheLastReleaseKeepTheirMarks() throws IOException {
+        var node = lab(5).resolve("node");
+        var settings = AgentJson.read(Files.readString(node.resolve("agent/config.json")), AgentConfig.class)
+                .settings();
+
+        assertThat(node.resolve("data/postgresql.conf")).content().contains(settings.parameterMark());
+        assertThat(node.resolve("pooled-roles.json")).content().contains(settings.contentsMark());
     }
 
     private static Path lab(int format) {
