@@ -11,7 +11,12 @@
 # Also sourced for its functions, in a checkout and in a package. All messages go to stderr.
 
 readonly NEEDED_JDK=25
-readonly NEEDED_NODE=18.18
+readonly NEEDED_MAVEN=3.10
+readonly NEEDED_NODE=26
+# What is downloaded if the machine has only older ones.
+readonly MAVEN_VERSION=3.10.3
+readonly MAVEN_SHA512=7d3df2acfb4fd2a6e0e2bd19509e336484cc7c205e6c26bdba4cf5656a6513ee64d97e8de0350eb484b8e905c9b4b0058b9a14086293fed788599b593a3c16ff
+readonly NODE_VERSION=26.10.0
 readonly RUFF_VERSION=0.16.9
 
 say() { printf '%s\n' "$*" >&2; }
@@ -75,11 +80,10 @@ have() { command -v "$1" >/dev/null || [ -x "/usr/sbin/$1" ] || [ -x "/sbin/$1" 
 missing_packages() {
     case $1 in
         jdk) { find_jdk >/dev/null || printf 'openjdk-%s-jdk-headless\tbuilds and runs Matriarch\n' "$NEEDED_JDK"; } && return ;;
-        maven) { have mvn || printf 'maven\tbuilds Matriarch\n'; } && return ;;
+        download) missing_for_download && return ;;
         linters) missing_for_linters && return ;;
         runner) missing_for_runner && return ;;
         packaging) missing_for_packaging && return ;;
-        node) missing_for_node && return ;;
         wan) missing_for_wan && return ;;
         logins) missing_for_logins && return ;;
         browser) { have chromium || printf 'chromium\ttests the web console\n'; } && return ;;
@@ -131,7 +135,6 @@ missing_for_wan() {
     have vde_plug || printf 'vdeplug\tconnects wirefilter to the test hosts\n'
 }
 missing_for_runner() {
-    have mvn || printf 'maven\tbuilds Matriarch\n'
     have git || printf 'git\treads the history for releases and upgrade tests\n'
     [ -x /usr/bin/python3 ] || printf 'python3\truns the steps of ./dev test\n'
 }
@@ -147,13 +150,13 @@ missing_for_linters() {
     [ -d /usr/lib/python3/dist-packages/psycopg2-stubs ] || printf 'python3-typeshed\tthe types of psycopg2\n'
     for_python psycopg2 || printf 'python3-psycopg2\timported by the benchmark and the soak test\n'
 }
-missing_for_node() {
-    have node || printf 'nodejs\tbuilds the web console\n'
-    have npm || printf "npm\tinstalls the web console's libraries\n"
+missing_for_download() {
+    have curl || printf 'curl\tdownloads Maven and Node.js\n'
+    [ -s /etc/ssl/certs/ca-certificates.crt ] || printf 'ca-certificates\tverifies the downloads\n'
+    compgen -G '/usr/lib*/*/libatomic.so.1' >/dev/null || printf 'libatomic1\tneeded by Node.js\n'
 }
 missing_for_packaging() {
     missing_for_watchdog
-    have mvn || printf 'maven\tbuilds Matriarch\n'
     have ssh-keygen || printf "openssh-client\ta key for the server whose start is recorded\n"
     have rpmbuild || printf 'rpm\twrites the .rpm\n'
     have asciidoctor || printf 'asciidoctor\twrites the man pages\n'
@@ -179,7 +182,7 @@ missing_for_lab() {
 }
 for_python() { /usr/bin/python3 -c "import $1" 2>/dev/null; }
 
-# Installs the packages missing for $1: `servers`, `live`, `lab`, `soak`, `linters`, `runner`, `packaging`, `node`, `browser`, `venv` or `all`.
+# Installs the packages missing for $1: `servers`, `live`, `lab`, `soak`, `linters`, `runner`, `packaging`, `download`, `browser`, `venv` or `all`.
 require_packages() {
     local missing package why packages=()
     missing=$(missing_packages "$1")
@@ -269,35 +272,77 @@ require_soak() {
     require_postgres_user
 }
 
-# Sets RUFF. Debian 12 has no package of it, so it goes into the user's cache: from conda-forge if micromamba is
-# installed, otherwise with pip.
-require_ruff() {
-    local directory=${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/matriarch/ruff-$RUFF_VERSION
-    RUFF=$(command -v ruff || true)
-    [ -z "$RUFF" ] || [ "$("$RUFF" --version 2>/dev/null)" != "ruff $RUFF_VERSION" ] || return 0
-    RUFF=$directory/bin/ruff
-    [ ! -x "$RUFF" ] || return 0
-    have micromamba || require_packages venv
-    mkdir -p "${directory%/*}"
-    (
-        flock 9
-        [ ! -x "$RUFF" ] || exit 0
-        say "installing Ruff $RUFF_VERSION in $directory"
-        rm -rf "$directory"
-        if have micromamba; then
-            micromamba create -q -y --no-deps -p "$directory" -c conda-forge "ruff=$RUFF_VERSION"
-        else
-            /usr/bin/python3 -m venv "$directory" && "$directory/bin/pip" install -q "ruff==$RUFF_VERSION"
-        fi >&2
-    ) 9>"$directory.lock" || die "could not install Ruff $RUFF_VERSION; install that version and put it on the PATH"
+# --- Tools that Debian has not, or too old -----------------------------------------------------------------------------
+
+at_least() { printf '%s\n' "$1" "${2:-0}" | sort -VC; } # NEEDED FOUND
+
+# NAME VERSION INSTALLER: puts the tool on the PATH, from the user's cache. If it is not there, INSTALLER fills a directory.
+use_cached() {
+    local directory=${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/matriarch/$1-$2
+    if [ ! -e "$directory/.installed" ]; then
+        mkdir -p "${directory%/*}"
+        (
+            flock 9
+            [ ! -e "$directory/.installed" ] || exit 0
+            say "installing $1 $2 in $directory"
+            rm -rf "$directory"
+            "$3" "$directory" >&2 && touch "$directory/.installed"
+        ) 9>"$directory.lock" || die "could not install $1 $2; install it and put it on the PATH"
+    fi
+    export PATH=$directory/bin:$PATH
+}
+
+# URL CHECKER DIGEST DIRECTORY: unpacks an archive that has this digest.
+unpack() {
+    mkdir -p "$4" &&
+        curl -fsSL --max-time 600 -o "$4/archive" "$1" &&
+        "$2" --quiet -c <<<"$3  $4/archive" &&
+        tar -xzf "$4/archive" -C "$4" --strip-components=1 --no-same-owner &&
+        rm "$4/archive"
+}
+
+install_maven() {
+    require_packages download
+    unpack "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$MAVEN_VERSION/apache-maven-$MAVEN_VERSION-bin.tar.gz" \
+        sha512sum "$MAVEN_SHA512" "$1"
+}
+
+install_node() {
+    local releases=https://nodejs.org/dist/v$NODE_VERSION archive digest
+    if have micromamba; then
+        micromamba create -q -y -p "$1" -c conda-forge "nodejs=$NODE_VERSION"
+        return
+    fi
+    require_packages download
+    archive=node-v$NODE_VERSION-linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/').tar.gz
+    digest=$(curl -fsSL --max-time 60 "$releases/SHASUMS256.txt" | awk -v name="$archive" '$2 == name { print $1 }') &&
+        unpack "$releases/$archive" sha256sum "$digest" "$1"
+}
+
+install_ruff() {
+    if have micromamba; then
+        micromamba create -q -y --no-deps -p "$1" -c conda-forge "ruff=$RUFF_VERSION"
+    else
+        require_packages venv
+        /usr/bin/python3 -m venv "$1" && "$1/bin/pip" install -q "ruff==$RUFF_VERSION"
+    fi
+}
+
+require_maven() {
+    at_least "$NEEDED_MAVEN" "$(mvn -B -q --version 2>/dev/null | grep -oE -m1 '[0-9]+(\.[0-9]+)+' | head -n1)" ||
+        use_cached maven "$MAVEN_VERSION" install_maven
 }
 
 require_node() {
-    local version
-    require_packages node
-    version=$(node --version)
-    printf '%s\n' "v$NEEDED_NODE" "$version" | sort -VC ||
-        die "building the web console needs Node.js $NEEDED_NODE or newer; $(command -v node) is $version"
+    { have npm && at_least "$NEEDED_NODE" "$(node --version 2>/dev/null | tr -d v)"; } ||
+        use_cached node "$NODE_VERSION" install_node
+}
+
+# Sets RUFF.
+require_ruff() {
+    [ "$(ruff --version 2>/dev/null)" = "ruff $RUFF_VERSION" ] || use_cached ruff "$RUFF_VERSION" install_ruff
+    # shellcheck disable=SC2034 # for the script that sources this one
+    RUFF=$(command -v ruff)
 }
 
 require_linters() {
@@ -308,6 +353,7 @@ require_linters() {
 require_everything() {
     require_jdk
     require_packages all
+    require_maven
     require_node
     require_postgres_user
 }

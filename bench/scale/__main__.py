@@ -74,7 +74,7 @@ def ssh_server_libraries() -> Path:
         if not (directory / f"{name}-{SSHD_VERSION}.jar").exists():
             say(f"fetching {name} of Apache MINA SSHD")
             artifact = f"-Dartifact=org.apache.sshd:{name}:{SSHD_VERSION}"
-            copy = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy"
+            copy = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy"
             checked("mvn", "-q", "-B", "-N", "-f", str(HOME), copy, artifact, f"-DoutputDirectory={directory}")
     return directory
 

@@ -1,4 +1,4 @@
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { ActionDialog } from "../actions/ActionDialog";
 import { ActionButton } from "../actions/ActionButton";
 import { type Action, BACKUP, PAUSE, RESUME, SWITCHOVER } from "../actions/actions";
@@ -25,11 +25,12 @@ export function ClusterPage({ name, below }: { name: string; below: string[] }) 
   const [action, setAction] = useState<Action>();
   const { data: cluster, receivedAt } = live;
 
-  useEffect(() => {
-    if (!cluster || !receivedAt) return;
+  const [sampled, setSampled] = useState<{ cluster: Cluster; receivedAt: number }>();
+  if (cluster && receivedAt && (cluster !== sampled?.cluster || receivedAt !== sampled.receivedAt)) {
+    setSampled({ cluster, receivedAt });
     setKnown(cluster.sequence);
-    setSamples((earlier) => withSample(earlier, receivedAt / 1000, cluster.rows));
-  }, [cluster, receivedAt]);
+    setSamples(withSample(samples, receivedAt / 1000, cluster.rows));
+  }
   const health = cluster && healthOf(cluster);
   useTitle(health ? `${name}: ${stale ? "stale" : health.label}` : name);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.matriarch.cli.internal.shell.Shell;
@@ -120,8 +121,8 @@ class ExplainCommandsTest {
             var answer = JSON.readTree(
                     matriarch(Arrays.copyOfRange(words, 1, words.length)).out());
             assertThat(SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
-                            .getSchema(schema)
-                            .validate(answer))
+                            .getSchema(schema.toString())
+                            .validate(answer.toString(), InputFormat.JSON))
                     .as(line)
                     .isEmpty();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -209,8 +210,8 @@ class OpenApiTest {
         ObjectNode whole = schema.deepCopy();
         whole.set("components", document.path("components"));
         return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
-                .getSchema(whole)
-                .validate(body)
+                .getSchema(whole.toString())
+                .validate(body.toString(), InputFormat.JSON)
                 .stream()
                 .map(Object::toString)
                 .toList();

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.matriarch.http.wire.StateBody;
@@ -63,8 +64,8 @@ final class SchemasTest {
 
         assertThat(body.at("/state/change/kind").isTextual()).isTrue();
         assertThat(SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
-                        .getSchema(schema)
-                        .validate(body))
+                        .getSchema(schema.toString())
+                        .validate(body.toString(), InputFormat.JSON))
                 .isEmpty();
     }
 }
