@@ -36,7 +36,7 @@ final class Acknowledgements {
     }
 
     static void adopted(Turn turn, boolean async) {
-        turn.acknowledging = turn.acknowledging.adopted(async);
+        turn.acknowledging = turn.acknowledging.withFoundAsync(async);
     }
 
     static void leadershipEnded(Turn turn) {

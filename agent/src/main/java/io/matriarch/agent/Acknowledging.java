@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.sync.StandbyLag;
 import io.matriarch.lease.StoredStandbys;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
@@ -16,12 +17,10 @@ import java.util.Optional;
  * @param foundAsync whether this agent found PostgreSQL without a synchronous set of quorum mode; it matters only until etcd answers
  * @param lag of the standbys, where the cluster is not strict
  */
+@Withers
 record Acknowledging(
-        boolean known,
-        Optional<StoredStandbys> recorded,
-        Optional<Applied> applied,
-        boolean foundAsync,
-        StandbyLag lag) {
+        boolean known, Optional<StoredStandbys> recorded, Optional<Applied> applied, boolean foundAsync, StandbyLag lag)
+        implements AcknowledgingBuilder.With {
 
     static final Acknowledging UNKNOWN =
             new Acknowledging(false, Optional.empty(), Optional.empty(), false, StandbyLag.NONE);
@@ -35,10 +34,6 @@ record Acknowledging(
      */
     record Applied(Epoch epoch, StandbySet standbys, Optional<Lsn> barrier, Optional<Lsn> end) {}
 
-    Acknowledging adopted(boolean async) {
-        return new Acknowledging(known, recorded, applied, async, lag);
-    }
-
     /** Etcd has said so. */
     Acknowledging recorded(Optional<StoredStandbys> seen) {
         return new Acknowledging(true, seen, applied, false, lag);
@@ -50,18 +45,12 @@ record Acknowledging(
     }
 
     Acknowledging applied(Epoch epoch, StandbySet standbys, Optional<Lsn> barrier) {
-        return new Acknowledging(
-                known, recorded, Optional.of(new Applied(epoch, standbys, barrier, Optional.empty())), foundAsync, lag);
+        return withApplied(Optional.of(new Applied(epoch, standbys, barrier, Optional.empty())));
     }
 
     /** Every process of PostgreSQL has heard of it. */
     Acknowledging heard(Optional<Lsn> end) {
-        return new Acknowledging(
-                known,
-                recorded,
-                applied.map(now -> new Applied(now.epoch(), now.standbys(), now.barrier(), end)),
-                foundAsync,
-                lag);
+        return withApplied(applied.map(now -> new Applied(now.epoch(), now.standbys(), now.barrier(), end)));
     }
 
     /** PostgreSQL waits for nobody. */
@@ -71,11 +60,7 @@ record Acknowledging(
 
     /** Nothing is known of what PostgreSQL counts by. */
     Acknowledging unapplied() {
-        return new Acknowledging(known, recorded, Optional.empty(), foundAsync, lag);
-    }
-
-    Acknowledging withLag(StandbyLag next) {
-        return new Acknowledging(known, recorded, applied, foundAsync, next);
+        return withApplied(Optional.empty());
     }
 
     Optional<StoredStandbys> recordedFor(Epoch epoch) {

@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ArchiveReport;
@@ -45,6 +46,7 @@ import java.util.Optional;
  * @param lastId the last id that was given to an action
  * @param seed for the next random number
  */
+@Withers
 public record AgentState(
         AgentConfig config,
         Pledge pledge,
@@ -70,7 +72,8 @@ public record AgentState(
         Optional<Long> guardedNanos,
         Quiet quiet,
         long lastId,
-        long seed) {
+        long seed)
+        implements AgentStateBuilder.With {
 
     private static final Duration SOON_BACK = Duration.ofSeconds(10);
 
@@ -122,32 +125,10 @@ public record AgentState(
 
     /** The same, and the next look has begun. */
     AgentState looking(long id, long nowNanos) {
-        return new AgentState(
-                config,
-                pledge,
-                saved,
-                channels,
-                holding,
-                acknowledging,
-                canary,
-                lag,
-                probe,
-                isolation,
-                accord,
-                server,
-                duty,
-                repair,
-                errands,
-                archive,
-                watch.looking(id, nowNanos),
-                obstacle,
-                troubles,
-                conditions,
-                deadlineNanos,
-                guardedNanos,
-                new Quiet(quiet.untilNanos(), quiet.untilNanos()),
-                id,
-                seed);
+        return with().watch(watch.looking(id, nowNanos))
+                .quiet(new Quiet(quiet.untilNanos(), quiet.untilNanos()))
+                .lastId(id)
+                .build();
     }
 
     /** Until when nothing is due but a look, and when that is; both are the same when none is. */
@@ -486,6 +467,7 @@ public record AgentState(
      * @param unheard since when etcd has not taken what is published; empty when it does
      * @param wanted whether a report was asked for
      */
+    @Withers
     record Watch(
             Optional<Long> observing,
             long observedNanos,
@@ -496,7 +478,8 @@ public record AgentState(
             long toldNanos,
             long publishedNanos,
             Optional<Long> unheard,
-            Wanted wanted) {
+            Wanted wanted)
+            implements AgentStateWatchBuilder.With {
 
         static Watch fresh(long now) {
             return new Watch(
@@ -514,106 +497,34 @@ public record AgentState(
 
         Watch looking(long id, long now) {
             var next = wanted == Wanted.AFTER_THE_NEXT_LOOK ? Wanted.AFTER_THIS_LOOK : wanted;
-            return new Watch(
-                    Optional.of(id),
-                    now,
-                    saving,
-                    saveNotBefore,
-                    sequence,
-                    told,
-                    toldNanos,
-                    publishedNanos,
-                    unheard,
-                    next);
+            return with().observing(Optional.of(id))
+                    .observedNanos(now)
+                    .wanted(next)
+                    .build();
         }
 
         Watch looked() {
-            return new Watch(
-                    Optional.empty(),
-                    observedNanos,
-                    saving,
-                    saveNotBefore,
-                    sequence,
-                    told,
-                    toldNanos,
-                    publishedNanos,
-                    unheard,
-                    wanted);
+            return withObserving(Optional.empty());
         }
 
         Watch saving(long id, Pledge pledge, long now) {
-            return new Watch(
-                    observing,
-                    observedNanos,
-                    Optional.of(new Saving(id, pledge, now)),
-                    saveNotBefore,
-                    sequence,
-                    told,
-                    toldNanos,
-                    publishedNanos,
-                    unheard,
-                    wanted);
+            return withSaving(Optional.of(new Saving(id, pledge, now)));
         }
 
         Watch saved(long notBefore) {
-            return new Watch(
-                    observing,
-                    observedNanos,
-                    Optional.empty(),
-                    notBefore,
-                    sequence,
-                    told,
-                    toldNanos,
-                    publishedNanos,
-                    unheard,
-                    wanted);
+            return with().saving(Optional.empty()).saveNotBefore(notBefore).build();
         }
 
         Watch telling(AgentReport report, long now) {
-            return new Watch(
-                    observing,
-                    observedNanos,
-                    saving,
-                    saveNotBefore,
-                    report.sequence(),
-                    Optional.of(report),
-                    now,
-                    publishedNanos,
-                    unheard,
-                    Wanted.NO);
-        }
-
-        Watch published(long now) {
-            return new Watch(
-                    observing, observedNanos, saving, saveNotBefore, sequence, told, toldNanos, now, unheard, wanted);
-        }
-
-        Watch heard(Optional<Long> notSince) {
-            return new Watch(
-                    observing,
-                    observedNanos,
-                    saving,
-                    saveNotBefore,
-                    sequence,
-                    told,
-                    toldNanos,
-                    publishedNanos,
-                    notSince,
-                    wanted);
+            return with().sequence(report.sequence())
+                    .told(Optional.of(report))
+                    .toldNanos(now)
+                    .wanted(Wanted.NO)
+                    .build();
         }
 
         Watch want() {
-            return new Watch(
-                    observing,
-                    observedNanos,
-                    saving,
-                    saveNotBefore,
-                    sequence,
-                    told,
-                    toldNanos,
-                    publishedNanos,
-                    unheard,
-                    Wanted.AFTER_THE_NEXT_LOOK);
+            return withWanted(Wanted.AFTER_THE_NEXT_LOOK);
         }
     }
 }

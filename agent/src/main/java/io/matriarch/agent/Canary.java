@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.Action.Count;
 import io.matriarch.failover.WalProgress;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
 import java.util.Optional;
@@ -15,7 +16,9 @@ import java.util.Optional;
  * @param flushed the end of the server's WAL when it last answered
  * @param acknowledgedIn the last epoch in which one was acknowledged as a client's commit would be
  */
-record Canary(Line plain, Line counted, Optional<Vouch> vouch, Optional<Lsn> flushed, Epoch acknowledgedIn) {
+@Withers
+record Canary(Line plain, Line counted, Optional<Vouch> vouch, Optional<Lsn> flushed, Epoch acknowledgedIn)
+        implements CanaryBuilder.With {
 
     /** A transaction under way. */
     record Flight(long id, Optional<Count> count) {}
@@ -71,39 +74,19 @@ record Canary(Line plain, Line counted, Optional<Vouch> vouch, Optional<Lsn> flu
 
     /** While the server makes progress, a commit that is late does not hang. */
     Canary flushedTo(Lsn end, long now) {
-        return new Canary(
-                WalProgress.isMade(flushed, end) ? plain.silentFrom(now) : plain,
-                counted,
-                vouch,
-                Optional.of(end),
-                acknowledgedIn);
-    }
-
-    Canary acknowledged(Epoch epoch) {
-        return new Canary(plain, counted, vouch, flushed, epoch);
-    }
-
-    Canary withPlain(Line line) {
-        return new Canary(line, counted, vouch, flushed, acknowledgedIn);
-    }
-
-    Canary withCounted(Line line) {
-        return new Canary(plain, line, vouch, flushed, acknowledgedIn);
+        return with().plain(WalProgress.isMade(flushed, end) ? plain.silentFrom(now) : plain)
+                .flushed(Optional.of(end))
+                .build();
     }
 
     /** One that was sent later may have come back earlier. */
     Canary vouching(Epoch epoch, long until) {
         var longer = vouch.filter(v -> v.epoch().equals(epoch) && v.untilNanos() - until > 0);
-        return new Canary(
-                plain,
-                counted,
-                longer.isPresent() ? longer : Optional.of(new Vouch(epoch, until)),
-                flushed,
-                acknowledgedIn);
+        return withVouch(longer.isPresent() ? longer : Optional.of(new Vouch(epoch, until)));
     }
 
     Canary vouchedForNoMore() {
-        return new Canary(plain, counted, Optional.empty(), flushed, acknowledgedIn);
+        return withVouch(Optional.empty());
     }
 
     /** Until when others vouch for a leader of {@code epoch}. */

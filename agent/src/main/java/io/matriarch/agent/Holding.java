@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.Epoch;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param recordNotBefore when recording other standbys may be tried again
  * @param refusal why the key could not be had
  */
+@Withers
 record Holding(
         Optional<LeaseHandle> handle,
         Optional<LeaseHandle> unanswered,
@@ -33,7 +35,8 @@ record Holding(
         long acquireNotBefore,
         long releaseNotBefore,
         long recordNotBefore,
-        Optional<String> refusal) {
+        Optional<String> refusal)
+        implements HoldingBuilder.With {
 
     /**
      * A server that a predecessor left running as primary gets this long to be proven ours, and is killed then; less, when the
@@ -103,158 +106,59 @@ record Holding(
     }
 
     Holding calling(long id, LeaseCall what, long now) {
-        return new Holding(
-                handle,
-                unanswered,
-                confirmed,
-                untilNanos,
-                graceNanos,
-                Optional.of(new CallUnderWay(id, what, now)),
-                what instanceof LeaseCall.RecordStandbys || what instanceof LeaseCall.RecordLag ? calledNanos : now,
-                acquireNotBefore,
-                releaseNotBefore,
-                recordNotBefore,
-                refusal);
+        return with().call(Optional.of(new CallUnderWay(id, what, now)))
+                .calledNanos(
+                        what instanceof LeaseCall.RecordStandbys || what instanceof LeaseCall.RecordLag
+                                ? calledNanos
+                                : now)
+                .build();
     }
 
     /** No call is under way any more. */
     Holding idle() {
-        return new Holding(
-                handle,
-                unanswered,
-                confirmed,
-                untilNanos,
-                graceNanos,
-                Optional.empty(),
-                calledNanos,
-                acquireNotBefore,
-                releaseNotBefore,
-                recordNotBefore,
-                refusal);
+        return withCall(Optional.empty());
     }
 
     Holding taken(LeaseHandle lease, long until) {
-        return new Holding(
-                Optional.of(lease),
-                Optional.empty(),
-                true,
-                until,
-                graceNanos,
-                call,
-                calledNanos,
-                acquireNotBefore,
-                releaseNotBefore,
-                recordNotBefore,
-                Optional.empty());
+        return with().handle(Optional.of(lease))
+                .unanswered(Optional.empty())
+                .confirmed(true)
+                .untilNanos(until)
+                .refusal(Optional.empty())
+                .build();
     }
 
     /** A keepalive never shortens authority. */
     Holding renewed(long until, long calledNotBefore) {
         var later = confirmed && untilNanos - until > 0 ? untilNanos : until;
-        return new Holding(
-                handle,
-                unanswered,
-                true,
-                later,
-                graceNanos,
-                call,
-                calledNanos - calledNotBefore < 0 ? calledNotBefore : calledNanos,
-                acquireNotBefore,
-                releaseNotBefore,
-                recordNotBefore,
-                Optional.empty());
+        return with().confirmed(true)
+                .untilNanos(later)
+                .calledNanos(calledNanos - calledNotBefore < 0 ? calledNotBefore : calledNanos)
+                .refusal(Optional.empty())
+                .build();
     }
 
     /** The key is another's, or nobody's; whatever grace there was ends. */
     Holding lost(long now) {
-        return new Holding(
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                now,
-                now - graceNanos < 0 ? now : graceNanos,
-                call,
-                calledNanos,
-                acquireNotBefore,
-                releaseNotBefore,
-                recordNotBefore,
-                refusal);
+        return with().handle(Optional.empty())
+                .unanswered(Optional.empty())
+                .confirmed(false)
+                .untilNanos(now)
+                .graceNanos(now - graceNanos < 0 ? now : graceNanos)
+                .build();
     }
 
     Holding refused(String why, long notBefore) {
-        return new Holding(
-                handle,
-                unanswered,
-                confirmed,
-                untilNanos,
-                graceNanos,
-                call,
-                calledNanos,
-                notBefore,
-                releaseNotBefore,
-                recordNotBefore,
-                Optional.of(why));
+        return with().acquireNotBefore(notBefore).refusal(Optional.of(why)).build();
     }
 
     /** Perhaps the key is ours all the same. */
     Holding unanswered(LeaseHandle lease) {
-        return new Holding(
-                handle,
-                Optional.of(lease),
-                confirmed,
-                untilNanos,
-                graceNanos,
-                call,
-                calledNanos,
-                acquireNotBefore,
-                releaseNotBefore,
-                recordNotBefore,
-                refusal);
-    }
-
-    Holding releaseAgain(long notBefore) {
-        return new Holding(
-                handle,
-                unanswered,
-                confirmed,
-                untilNanos,
-                graceNanos,
-                call,
-                calledNanos,
-                acquireNotBefore,
-                notBefore,
-                recordNotBefore,
-                refusal);
+        return withUnanswered(Optional.of(lease));
     }
 
     /** Only etcd can say by now whether the key is still ours. */
     Holding unproven() {
-        return new Holding(
-                handle,
-                unanswered,
-                false,
-                untilNanos,
-                graceNanos,
-                call,
-                calledNanos,
-                acquireNotBefore,
-                releaseNotBefore,
-                recordNotBefore,
-                refusal);
-    }
-
-    Holding recordAgain(long notBefore) {
-        return new Holding(
-                handle,
-                unanswered,
-                confirmed,
-                untilNanos,
-                graceNanos,
-                call,
-                calledNanos,
-                acquireNotBefore,
-                releaseNotBefore,
-                notBefore,
-                refusal);
+        return withConfirmed(false);
     }
 }

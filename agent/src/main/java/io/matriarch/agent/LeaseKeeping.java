@@ -310,7 +310,7 @@ final class LeaseKeeping {
             ServerNews.restartAffirmed(turn);
         }
         if (call.get().call() instanceof LeaseCall.Affirm && !turn.server.affirmed()) {
-            turn.holding = turn.holding.recordAgain(turn.in(UNKNOWN_RETRY));
+            turn.holding = turn.holding.withRecordNotBefore(turn.in(UNKNOWN_RETRY));
         }
         switch (answered.answer()) {
             case LeaseAnswer.Acquired(var acquisition) -> acquired(turn, acquisition, answered.sentNanos());
@@ -431,10 +431,10 @@ final class LeaseKeeping {
             }
             case Recording.NotRecorded(var standbys) -> {
                 Acknowledgements.readFromEtcd(turn, standbys);
-                turn.holding = turn.holding.recordAgain(turn.in(UNKNOWN_RETRY));
+                turn.holding = turn.holding.withRecordNotBefore(turn.in(UNKNOWN_RETRY));
             }
             // The next keepalive tells what is there.
-            case Recording.Unknown _ -> turn.holding = turn.holding.recordAgain(turn.in(UNKNOWN_RETRY));
+            case Recording.Unknown _ -> turn.holding = turn.holding.withRecordNotBefore(turn.in(UNKNOWN_RETRY));
         }
     }
 
@@ -457,7 +457,7 @@ final class LeaseKeeping {
                 }
             }
             case Release.Unknown(var why) -> {
-                turn.holding = turn.holding.releaseAgain(turn.in(UNKNOWN_RETRY));
+                turn.holding = turn.holding.withReleaseNotBefore(turn.in(UNKNOWN_RETRY));
                 var expired =
                         turn.holding.untilNanos() + turn.config.lease().margin().toNanos();
                 turn.holding.handle().filter(_ -> turn.hasCome(expired)).ifPresent(lease -> {

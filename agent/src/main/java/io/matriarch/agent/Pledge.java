@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.agent.internal.deadman.Waiver;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.agent.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.id.Epoch;
@@ -28,6 +29,7 @@ import java.util.Optional;
  * @param storage the last rewinds and clones, the WAL that it refuses to discard, and the last leader
  * @param waiver set while its primary may run without a write deadline
  */
+@Withers
 public record Pledge(
         Epoch accepted,
         Optional<Assignment> assignment,
@@ -35,7 +37,8 @@ public record Pledge(
         List<Outcome> outcomes,
         Optional<Duration> abstains,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<StorageReport> storage,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Waiver> waiver) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Waiver> waiver)
+        implements PledgeBuilder.With {
 
     /** With a write deadline. */
     public Pledge(
@@ -74,39 +77,32 @@ public record Pledge(
     }
 
     Pledge accept(Assignment goal) {
-        return new Pledge(goal.epoch(), Optional.of(goal), lease, outcomes, abstains, storage, waiver);
+        return with().accepted(goal.epoch()).assignment(Optional.of(goal)).build();
     }
 
     Pledge withLease(LeaseHandle handle) {
-        return new Pledge(accepted, assignment, Optional.of(handle), outcomes, abstains, storage, waiver);
+        return withLease(Optional.of(handle));
     }
 
     Pledge withoutLease() {
-        return new Pledge(accepted, assignment, Optional.empty(), outcomes, abstains, storage, waiver);
+        return withLease(Optional.empty());
     }
 
     Pledge withOutcome(Outcome outcome) {
         var all = new ArrayList<>(outcomes);
         all.add(outcome);
-        return new Pledge(
-                accepted,
-                assignment,
-                lease,
-                all.subList(Math.max(0, all.size() - MOST_OUTCOMES), all.size()),
-                abstains,
-                storage,
-                waiver);
+        return withOutcomes(all.subList(Math.max(0, all.size() - MOST_OUTCOMES), all.size()));
     }
 
     /** The longest of what was promised counts. */
     Pledge abstaining(Duration binds) {
         var longest = abstains.filter(before -> before.compareTo(binds) > 0).orElse(binds);
-        return new Pledge(accepted, assignment, lease, outcomes, Optional.of(longest), storage, waiver);
+        return withAbstains(Optional.of(longest));
     }
 
     /** The same without a promise to take no leader key for a while. */
     public Pledge abstainingNoMore() {
-        return new Pledge(accepted, assignment, lease, outcomes, Optional.empty(), storage, waiver);
+        return withAbstains(Optional.empty());
     }
 
     boolean hasDone(OperationId operation) {
@@ -139,17 +135,7 @@ public record Pledge(
     }
 
     Pledge with(Optional<DiscardedWal> kept, List<Rebuild> rebuilds, Optional<LastLeader> lastLeader) {
-        return new Pledge(
-                accepted,
-                assignment,
-                lease,
-                outcomes,
-                abstains,
-                new StorageReport(Optional.empty(), kept, false, rebuilds, Optional.empty(), lastLeader).unlessEmpty(),
-                waiver);
-    }
-
-    Pledge withWaiver(Optional<Waiver> next) {
-        return new Pledge(accepted, assignment, lease, outcomes, abstains, storage, next);
+        return withStorage(
+                new StorageReport(Optional.empty(), kept, false, rebuilds, Optional.empty(), lastLeader).unlessEmpty());
     }
 }

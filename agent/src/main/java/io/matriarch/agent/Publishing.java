@@ -53,7 +53,7 @@ record Publishing(Optional<ServerWork> done, int failures, long notBeforeNanos) 
             var next = done
                     ? new Publishing(Optional.of(work), 0, 0)
                     : new Publishing(Optional.empty(), failures + 1, turn.in(pause));
-            ServerNews.storageChanged(turn, turn.server.storage().with(next));
+            ServerNews.storageChanged(turn, turn.server.storage().withPublishing(next));
         }
     }
 }

@@ -265,6 +265,6 @@ record Rebuilding(
     }
 
     private static void set(Turn turn, Rebuilding next) {
-        ServerNews.storageChanged(turn, turn.server.storage().with(next));
+        ServerNews.storageChanged(turn, turn.server.storage().withRebuild(next));
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.protocol.Withers;
 import java.util.Optional;
 
 /**
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param stall for how long it has made no progress
  * @param rewindFailed whether one of the failures is that of a rewind, after which it is cloned
  */
+@Withers
 record Repair(
         Optional<Fit> fit,
         boolean mustClone,
@@ -26,42 +28,31 @@ record Repair(
         long checkNotBefore,
         int checks,
         Stall stall,
-        boolean rewindFailed) {
+        boolean rewindFailed)
+        implements RepairBuilder.With {
 
     static Repair none(long now) {
         return new Repair(Optional.empty(), false, 0, now, Optional.empty(), now, 0, Stall.NONE, false);
     }
 
     Repair fitted(Fit found) {
-        return new Repair(
-                Optional.of(found), mustClone, failures, notBefore, why, checkNotBefore, checks, stall, rewindFailed);
+        return withFit(Optional.of(found));
     }
 
     Repair unfitted() {
-        return new Repair(
-                Optional.empty(), mustClone, failures, notBefore, why, checkNotBefore, checks, stall, rewindFailed);
+        return withFit(Optional.empty());
     }
 
     /** Whether it fits could not be told, and is to be asked again then. */
     Repair unanswered(String reason, long next) {
-        return new Repair(
-                Optional.empty(),
-                mustClone,
-                failures,
-                next,
-                Optional.of(reason),
-                checkNotBefore,
-                checks,
-                stall,
-                rewindFailed);
-    }
-
-    Repair onlyAClone(boolean only) {
-        return new Repair(fit, only, failures, notBefore, why, checkNotBefore, checks, stall, rewindFailed);
+        return with().fit(Optional.empty())
+                .notBefore(next)
+                .why(Optional.of(reason))
+                .build();
     }
 
     Repair afterFailedRewind() {
-        return new Repair(fit, true, failures, notBefore, why, checkNotBefore, checks, stall, true);
+        return with().mustClone(true).rewindFailed(true).build();
     }
 
     boolean hasFailedBeyondARewind() {
@@ -69,24 +60,13 @@ record Repair(
     }
 
     Repair failed(String reason, long next) {
-        return new Repair(
-                fit, mustClone, failures + 1, next, Optional.of(reason), checkNotBefore, checks, stall, rewindFailed);
-    }
-
-    Repair tryAt(long next) {
-        return new Repair(fit, mustClone, failures, next, why, checkNotBefore, checks, stall, rewindFailed);
-    }
-
-    /** The stream has just broken off: mostly somebody is about to say whom to follow. */
-    Repair checkNotBefore(long next) {
-        return new Repair(fit, mustClone, failures, notBefore, why, next, checks, stall, rewindFailed);
+        return with().failures(failures + 1)
+                .notBefore(next)
+                .why(Optional.of(reason))
+                .build();
     }
 
     Repair checkAgain(long next) {
-        return new Repair(fit, mustClone, failures, notBefore, why, next, checks + 1, stall, rewindFailed);
-    }
-
-    Repair with(Stall other) {
-        return new Repair(fit, mustClone, failures, notBefore, why, checkNotBefore, checks, other, rewindFailed);
+        return with().checkNotBefore(next).checks(checks + 1).build();
     }
 }

@@ -52,12 +52,12 @@ final class RepairProgress {
 
     /** A standby that is tagged nostream runs and can get the WAL that it needs. */
     static void recoversFromArchive(Turn turn) {
-        turn.repair = turn.repair.onlyAClone(false).with(Stall.NONE);
+        turn.repair = turn.repair.withMustClone(false).withStall(Stall.NONE);
     }
 
     /** The standby gets time to connect before it is compared with its upstream again. */
     static void awaitStreaming(Turn turn) {
-        turn.repair = turn.repair.checkNotBefore(turn.in(Following.SHOULD_STREAM));
+        turn.repair = turn.repair.withCheckNotBefore(turn.in(Following.SHOULD_STREAM));
     }
 
     /** Whether a periodic check is due; if it is, the next one is due after {@code pause}. */
@@ -75,9 +75,9 @@ final class RepairProgress {
         if (still.isEmpty()) {
             return;
         }
-        turn.repair = turn.repair.fitted(fit).with(turn.repair.stall().after(fit, turn.server.seen(), turn.now));
+        turn.repair = turn.repair.fitted(fit).withStall(turn.repair.stall().after(fit, turn.server.seen(), turn.now));
         if (fit instanceof Fit.WalRemoved) {
-            turn.repair = turn.repair.onlyAClone(true);
+            turn.repair = turn.repair.withMustClone(true);
         }
     }
 
@@ -88,7 +88,7 @@ final class RepairProgress {
     /** The upstream is about to catch up, so the comparison is repeated in a moment. */
     static void checkFitSoon(Turn turn) {
         var then = turn.in(NOT_YET);
-        turn.repair = turn.repair.unfitted().tryAt(then);
+        turn.repair = turn.repair.unfitted().withNotBefore(then);
         turn.wakeBy(then);
     }
 
@@ -102,11 +102,11 @@ final class RepairProgress {
 
     /** A standby is restarted because it made no progress. */
     static void restarted(Turn turn) {
-        turn.repair = turn.repair.unfitted().with(turn.repair.stall().restarted());
+        turn.repair = turn.repair.unfitted().withStall(turn.repair.stall().restarted());
     }
 
     static void endBackoff(Turn turn) {
-        turn.repair = turn.repair.tryAt(turn.now);
+        turn.repair = turn.repair.withNotBefore(turn.now);
     }
 
     /** What failed on a full disk may succeed now. Not so a clone, which may have filled the disk itself. */
@@ -116,7 +116,7 @@ final class RepairProgress {
             var failures = turn.repair.failures();
             if (0 < failures && failures < HOPELESS && !turn.isToLead()) {
                 // Those failures say nothing about the data, so they do not count towards a clone.
-                turn.repair = Repair.none(turn.now).with(turn.repair.stall());
+                turn.repair = Repair.none(turn.now).withStall(turn.repair.stall());
             }
         }
     }
@@ -132,7 +132,7 @@ final class RepairProgress {
                     : Repair.none(turn.now).failed("PostgreSQL exited unexpectedly", turn.now);
             var hasRoom = Shortages.of(turn.server.seen()).isEmpty();
             if (turn.repair.failures() == HOPELESS && hasRoom && !turn.isToLead()) {
-                turn.repair = turn.repair.onlyAClone(true);
+                turn.repair = turn.repair.withMustClone(true);
             }
         }
         if (turn.server.mayWrite()) {
@@ -145,17 +145,18 @@ final class RepairProgress {
         var repair = turn.repair;
         switch (work) {
             case ServerWork.StartPrimary _, ServerWork.StartAlone _, ServerWork.StartStandby _ ->
-                turn.repair = repair.unfitted().with(repair.stall().started());
+                turn.repair = repair.unfitted().withStall(repair.stall().started());
             case ServerWork.Follow _ -> {
                 forgetFit(turn);
                 awaitStreaming(turn);
             }
             case ServerWork.Clone _ ->
-                turn.repair =
-                        repair.onlyAClone(false).unfitted().with(repair.stall().afterClone());
+                turn.repair = repair.withMustClone(false)
+                        .unfitted()
+                        .withStall(repair.stall().afterClone());
             case ServerWork.Rewind _ ->
-                turn.repair =
-                        repair.fitted(new Fit.CanStream()).with(repair.stall().rewound());
+                turn.repair = repair.fitted(new Fit.CanStream())
+                        .withStall(repair.stall().rewound());
             case ServerWork.TakeRestored _ -> reset(turn);
             case ServerWork.Reconfigure _ -> {
                 if (turn.server.mayWrite()) {
@@ -193,7 +194,7 @@ final class RepairProgress {
                         && ServerLog.showsFailedRecovery(why)
                         && !turn.isToLead()
                         && Shortages.of(turn.server.seen()).isEmpty()) {
-                    turn.repair = turn.repair.onlyAClone(true);
+                    turn.repair = turn.repair.withMustClone(true);
                 }
             }
             case ServerWork.Rewind _ -> {
@@ -206,10 +207,10 @@ final class RepairProgress {
                 }
             }
             case ServerWork.Clone _ -> {
-                turn.repair = turn.repair.with(turn.repair.stall().afterFailedClone());
+                turn.repair = turn.repair.withStall(turn.repair.stall().afterFailedClone());
                 if (turn.repair.fit().isEmpty()) {
                     // The only reason for the clone was repeated crashes, so the present data is tried again.
-                    turn.repair = turn.repair.onlyAClone(false);
+                    turn.repair = turn.repair.withMustClone(false);
                 }
                 fail(turn, reason, LONGEST_BACKOFF);
             }

@@ -119,7 +119,7 @@ final class Reporting {
     }
 
     static void publishEnded(Turn turn, boolean reachedEtcd) {
-        turn.watch = turn.watch.heard(reachedEtcd ? Optional.empty() : Optional.of(turn.now));
+        turn.watch = turn.watch.withUnheard(reachedEtcd ? Optional.empty() : Optional.of(turn.now));
     }
 
     static void sidecarsChecked(Turn turn, List<Condition> conditions) {
@@ -200,7 +200,7 @@ final class Reporting {
             turn.act(new Action.Tell(report));
         }
         if (changed || isTimeToPublish(turn)) {
-            turn.watch = turn.watch.published(turn.now);
+            turn.watch = turn.watch.withPublishedNanos(turn.now);
             turn.wakeBy(turn.now + publishEvery(turn));
             turn.act(new Action.Publish(report, LeaseKeeping.valid(turn)));
         }
@@ -379,21 +379,10 @@ final class Reporting {
         if (state == seen.state() && seen.system().isPresent()) {
             return seen;
         }
-        return new PostgresReport(
-                state,
-                seen.role(),
-                seen.system().or(() -> turn.server.data().map(DataDirectory.Present::system)),
-                seen.timeline(),
-                seen.position(),
-                seen.replayed(),
-                seen.upstream(),
-                seen.standbys(),
-                seen.version(),
-                seen.failure(),
-                seen.supplies(),
-                seen.parameters(),
-                seen.replay(),
-                seen.quarantined());
+        return seen.with()
+                .state(state)
+                .system(seen.system().or(() -> turn.server.data().map(DataDirectory.Present::system)))
+                .build();
     }
 
     private static ServerState stateOfStopped(Turn turn) {
@@ -445,6 +434,6 @@ final class Reporting {
                                                 .map(": %s"::formatted)
                                                 .orElse(""))
                                 : Optional.empty())
-                .with(turn.server.seen().supplies().disks());
+                .withSupplies(turn.server.seen().supplies().disks());
     }
 }

@@ -86,7 +86,7 @@ final class ServerNews {
                             .filter(_ -> d.crashed)
                             .map(d.seen::quoting)
                             .orElse(d.seen)
-                            .with(report.supplies().disks()));
+                            .withSupplies(report.supplies().disks()));
                 }
             }
         }
@@ -131,7 +131,7 @@ final class ServerNews {
             d.converged &= !inDoubt;
             d.appliedNanos = applies ? turn.now : d.appliedNanos;
             d.seen = report;
-            d.storage = d.storage.with(d.storage.wal().after(report));
+            d.storage = d.storage.withWal(d.storage.wal().after(report));
             d.streamedIn = d.following
                     .filter(leader -> streamsFrom(report, leader))
                     .flatMap(Upstream::epoch)
@@ -254,8 +254,8 @@ final class ServerNews {
 
     /** A kill has ended without proof that no process is left, so the last poll says nothing any more. */
     static void mayHaveSurvived(Turn turn) {
-        turn.server = turn.server.with(d -> d.seen =
-                PostgresReport.of(ServerState.UNKNOWN).with(d.seen.supplies().disks()));
+        turn.server = turn.server.with(d -> d.seen = PostgresReport.of(ServerState.UNKNOWN)
+                .withSupplies(d.seen.supplies().disks()));
     }
 
     /** No process is left, and that is not a crash. */
@@ -452,7 +452,7 @@ final class ServerNews {
     private static void follows(Turn turn, Upstream leader) {
         turn.server = turn.server.with(d -> {
             d.following = Optional.of(leader.after(CatchUp.NONE));
-            d.storage = d.storage.with(d.storage.wal().recheck());
+            d.storage = d.storage.withWal(d.storage.wal().recheck());
             d.restoring = leader.catchUp() == CatchUp.RESTORE_FROM_ARCHIVE;
         });
     }
@@ -462,7 +462,7 @@ final class ServerNews {
         turn.server = turn.server.with(d -> {
             d.directory = Optional.empty();
             d.crashed = false;
-            d.storage = d.storage.with(WalIntegrity.UNCHECKED);
+            d.storage = d.storage.withWal(WalIntegrity.UNCHECKED);
             d.endWanted = false;
             d.endSought = false;
             d.endOfWal = Optional.empty();

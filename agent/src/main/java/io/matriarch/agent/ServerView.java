@@ -141,7 +141,8 @@ record ServerView(
             d.presence = Presence.UP;
             d.deadline = deadline.withoutServer();
             d.storage = storage.afterStartOrStop();
-            d.seen = PostgresReport.of(ServerState.UNKNOWN).with(seen.supplies().disks());
+            d.seen = PostgresReport.of(ServerState.UNKNOWN)
+                    .withSupplies(seen.supplies().disks());
             d.mayWrite = writes;
             d.doomed = false;
             d.crashed = false;
@@ -168,7 +169,8 @@ record ServerView(
             d.deadline = deadline.withoutServer();
             d.storage = storage.afterStartOrStop();
             d.directory = Optional.empty();
-            d.seen = PostgresReport.of(ServerState.STOPPED).with(seen.supplies().disks());
+            d.seen = PostgresReport.of(ServerState.STOPPED)
+                    .withSupplies(seen.supplies().disks());
             d.mayWrite = false;
             d.doomed = false;
             d.endSought = false;

@@ -132,8 +132,9 @@ final class Singing {
             turn.canary = canary.withPlain(canary.plain().landed(answered));
             if (sung.outcome() instanceof Outcome.Done && waitsForNoStandby(turn)) {
                 // No counted one follows that would end the wait for the last standby.
-                turn.canary =
-                        turn.canary.withCounted(canary.counted().landed(true)).acknowledged(turn.pledge.accepted());
+                turn.canary = turn.canary
+                        .withCounted(canary.counted().landed(true))
+                        .withAcknowledgedIn(turn.pledge.accepted());
             }
         } else if (canary.counted().has(sung.id())) {
             var count = canary.counted().flight().flatMap(Flight::count);
@@ -151,7 +152,7 @@ final class Singing {
     private static void vouched(Turn turn, Count count, long sentNanos) {
         var until =
                 LeaseKeeping.authorityOf(turn, sentNanos, turn.config.lease().ttl());
-        turn.canary = turn.canary.vouching(count.epoch(), until).acknowledged(count.epoch());
+        turn.canary = turn.canary.vouching(count.epoch(), until).withAcknowledgedIn(count.epoch());
         Isolation.confirmed(turn);
     }
 

@@ -1,34 +1,25 @@
 package io.matriarch.agent;
 
+import io.matriarch.protocol.Withers;
 import java.util.Optional;
 
 /** What the agent knows of the WAL in its data directory, in the parts of the three classes that use it. */
-record StorageView(WalIntegrity wal, Optional<ReplayGate> gate, Rebuilding rebuild, Publishing publishing) {
+@Withers
+record StorageView(WalIntegrity wal, Optional<ReplayGate> gate, Rebuilding rebuild, Publishing publishing)
+        implements StorageViewBuilder.With {
 
     static final StorageView NONE =
             new StorageView(WalIntegrity.UNCHECKED, Optional.empty(), Rebuilding.NONE, Publishing.NONE);
 
-    StorageView with(WalIntegrity next) {
-        return new StorageView(next, gate, rebuild, publishing);
-    }
-
     StorageView with(ReplayGate next) {
-        return new StorageView(wal, Optional.of(next), rebuild, publishing);
-    }
-
-    StorageView with(Rebuilding next) {
-        return new StorageView(wal, gate, next, publishing);
-    }
-
-    StorageView with(Publishing next) {
-        return new StorageView(wal, gate, rebuild, next);
+        return withGate(Optional.of(next));
     }
 
     StorageView afterStartOrStop() {
-        return NONE.with(wal.outdated());
+        return NONE.withWal(wal.outdated());
     }
 
     StorageView reassigned() {
-        return NONE.with(wal);
+        return NONE.withWal(wal);
     }
 }

@@ -257,6 +257,6 @@ record WalIntegrity(
     }
 
     private static void set(Turn turn, WalIntegrity next) {
-        ServerNews.storageChanged(turn, turn.server.storage().with(next));
+        ServerNews.storageChanged(turn, turn.server.storage().withWal(next));
     }
 }

@@ -88,7 +88,7 @@ class AgentIT {
                         config.settings().port(),
                         ready,
                         Optional.of(system))
-                .keeping(Optional.of(RecordedHistory.of(new Timeline(1), GivenUp.everything(system))));
+                .withHistory(Optional.of(RecordedHistory.of(new Timeline(1), GivenUp.everything(system))));
     }
 
     private static SystemIdentifier system(Agent agent) throws InterruptedException {

@@ -96,7 +96,7 @@ class ArchivingTest {
         world.settles();
         assertThat(failureOf(world, "op-1")).isEmpty();
         world.forgetsActions()
-                .told(new ToAgent.Assign(AgentWorld.lead(2).with(Optional.of(restore))))
+                .told(new ToAgent.Assign(AgentWorld.lead(2).withRestored(Optional.of(restore))))
                 .settles();
         assertThat(world.works())
                 .containsSubsequence("Stop", "TakeRestored", "StartPrimary")
@@ -125,7 +125,7 @@ class ArchivingTest {
                 .containsExactly(new Action.CancelJob(
                         operation, Optional.of(world.backups.getFirst().id())));
 
-        var leading = leader().told(new ToAgent.Assign(AgentWorld.lead(2).with(Optional.of(operation))));
+        var leading = leader().told(new ToAgent.Assign(AgentWorld.lead(2).withRestored(Optional.of(operation))));
         assertThat(leading.told(new ToAgent.Cancel(operation)).cancelled).isEmpty();
     }
 }

@@ -36,7 +36,7 @@ class IsolationTest {
 
     private static final StandbySet STANDBY = new StandbySet(1, new TreeSet<>(List.of(OTHER)));
     private static final Assignment.Lead UNWAIVED = (Assignment.Lead) AgentWorld.leadCounting(1, STANDBY);
-    private static final Assignment LEAD = UNWAIVED.waiving(Optional.of(DeadlineWaiver.SYNCHRONOUS_STANDBYS));
+    private static final Assignment LEAD = UNWAIVED.withWaiver(Optional.of(DeadlineWaiver.SYNCHRONOUS_STANDBYS));
     private static final Result SAME_EPOCH = new Result.Accepted(SYSTEM, new Epoch(1));
 
     private static AgentConfig config(int delaySeconds, DeclaredRole other, boolean paused) {

@@ -51,7 +51,7 @@ class ShortagesTest {
 
     private static Optional<Ailment> of(int connections, Disk data, Disk wal, Duration behind) {
         return Shortages.of(PostgresReport.of(ServerState.RUNNING)
-                .with(new Supplies(
+                .withSupplies(new Supplies(
                         Optional.of(connections), Optional.of(data), Optional.of(wal), Optional.of(behind))));
     }
 }

@@ -159,7 +159,7 @@ class StorageGuardsTest {
     void startsNoCopyFromBeforeItsPromotion() {
         var world = new AgentWorld()
                 .stopped(directory(true, false))
-                .told(lead(2).continuing(
+                .told(lead(2).withHistory(
                                 Optional.of(RecordedHistory.of(new Timeline(2), GivenUp.nothing(AgentWorld.SYSTEM)))))
                 .runs(Duration.ofSeconds(10));
 

@@ -56,7 +56,7 @@ class WriteDeadlineTest {
 
     private static Assignment waived(long epoch) {
         return ((Assignment.Lead) leadCounting(epoch, STANDBY))
-                .waiving(Optional.of(DeadlineWaiver.SYNCHRONOUS_STANDBYS));
+                .withWaiver(Optional.of(DeadlineWaiver.SYNCHRONOUS_STANDBYS));
     }
 
     private static AgentWorld quorumPrimary() {
@@ -82,7 +82,7 @@ class WriteDeadlineTest {
                 new TreeMap<>());
         var world = primary()
                 .told(new ToAgent.Configure(one))
-                .told(lead(1).waiving(Optional.of(DeadlineWaiver.ONLY_MEMBER)));
+                .told(lead(1).withWaiver(Optional.of(DeadlineWaiver.ONLY_MEMBER)));
         assertThat(world.settles().vigil).isEqualTo(new Vigil.Rest());
         return world;
     }

@@ -87,9 +87,9 @@ public final class Assignments {
                             Optional.empty(),
                             new Quorum(state.standbys(), Optional.empty(), Optional.empty(), maintainsSetInPause()),
                             ownHistory())
-                    .waiving(DeadlineWaiver.of(state));
+                    .withWaiver(DeadlineWaiver.of(state));
         }
-        var plainly = follow(leader.epoch(), leader.instance(), true).keeping(Optional.of(history(leader, id)));
+        var plainly = follow(leader.epoch(), leader.instance(), true).withHistory(Optional.of(history(leader, id)));
         var relayed = Relays.of(state, id)
                 .or(() -> state.instance(leader.instance()).filter(_ -> state.isStandby()))
                 .map(relay -> plainly.by(relay(relay)))
@@ -178,8 +178,8 @@ public final class Assignments {
                                                         .filter(_ -> state.isLedBy(id)
                                                                 && f.restored().isEmpty()
                                                                 && f.shared().isEmpty()))
-                                        .with(f.restored().map(_ -> f.operation()))
-                                        .replacing(Promotion.replacedEpoch(state, f))
+                                        .withRestored(f.restored().map(_ -> f.operation()))
+                                        .withStandbyEpoch(Promotion.replacedEpoch(state, f))
                                 : isThoughtLost(f, id)
                                         ? follow(f.epoch(), f.to(), false).asThoughtLost()
                                         : follow(f.epoch(), f.to(), false).having(f.shared()));
@@ -250,8 +250,8 @@ public final class Assignments {
                         Optional.empty(),
                         state.upstream(),
                         leastTimeline())
-                .continuing(state.isStandby() ? Optional.of(RecordedHistory.ofStandbyCluster(givenUp())) : history)
-                .at(state.settings().declared(NamedSetting.SITE_RECORD).flatMap(SiteRecord::parse));
+                .withHistory(state.isStandby() ? Optional.of(RecordedHistory.ofStandbyCluster(givenUp())) : history)
+                .withSite(state.settings().declared(NamedSetting.SITE_RECORD).flatMap(SiteRecord::parse));
     }
 
     /** No promotion takes less than 2. A leader whose promotion was not reported may still have to take the number that was spent on it. */

@@ -1,6 +1,7 @@
 package io.matriarch.cluster;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -65,6 +66,7 @@ public record ClusterView(
      * @param version of the running server
      * @param installedVersion what it would run after a restart
      */
+    @Withers
     public record Row(
             InstanceId instance,
             NodeAddress host,
@@ -77,7 +79,8 @@ public record ClusterView(
             Optional<String> note,
             List<String> advice,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerVersion> version,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerVersion> installedVersion) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerVersion> installedVersion)
+            implements ClusterViewRowBuilder.With {
 
         public Row {
             advice = List.copyOf(advice);

@@ -62,20 +62,13 @@ final class InstanceRows {
     /** The journal's leader is not to be relied on, so the role follows the leader key. */
     private static Row unmanaged(ClusterState state, Observations seen, Row row, String why) {
         var isAttached = seen.node(row.instance()).isAttached();
-        return new Row(
-                row.instance(),
-                row.host(),
-                row.port(),
-                role(state, seen.isHeldBy(row.instance())),
-                isAttached ? "unmanaged" : row.state(),
-                row.timeline(),
-                Optional.empty(),
-                row.epoch(),
-                Optional.of(
-                        isAttached ? why : row.note().map(note -> note + "; ").orElse("") + why),
-                row.advice(),
-                row.version(),
-                row.installedVersion());
+        return row.with()
+                .role(role(state, seen.isHeldBy(row.instance())))
+                .state(isAttached ? "unmanaged" : row.state())
+                .lagBytes(Optional.empty())
+                .note(Optional.of(
+                        isAttached ? why : row.note().map(note -> note + "; ").orElse("") + why))
+                .build();
     }
 
     /** What each server that runs makes of the declared parameters. */

@@ -1,6 +1,7 @@
 package io.matriarch.failover;
 
 import io.matriarch.lease.StoredStandbys;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
@@ -39,6 +40,7 @@ public sealed interface Assessment {
      * @param standbys in quorum mode, whose acknowledgements it needs
      * @param revokedAt in quorum mode, at which revision of the record of standbys it is safe
      */
+    @Withers
     record Promote(
             InstanceId candidate,
             String reason,
@@ -46,7 +48,7 @@ public sealed interface Assessment {
             List<CandidateVerdict> candidates,
             Optional<StandbySet> standbys,
             Optional<Long> revokedAt)
-            implements Assessment {
+            implements Assessment, AssessmentPromoteBuilder.With {
         public Promote {
             evidence = List.copyOf(evidence);
             candidates = List.copyOf(candidates);

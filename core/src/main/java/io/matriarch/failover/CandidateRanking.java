@@ -84,13 +84,10 @@ public record CandidateRanking(
         return new CandidateRanking(
                 verdicts.stream()
                         .map(v -> LastResorts.pageDamage(seen, v.instance())
-                                .map(why -> new CandidateVerdict(
-                                        v.instance(),
-                                        Verdict.REJECTED,
-                                        "has damaged pages: " + why,
-                                        v.received(),
-                                        v.timeline(),
-                                        v.lagBytes()))
+                                .map(why -> v.with()
+                                        .verdict(Verdict.REJECTED)
+                                        .reason("has damaged pages: " + why)
+                                        .build())
                                 .orElse(v))
                         .toList(),
                 lastResorts,
@@ -134,10 +131,7 @@ public record CandidateRanking(
     /** The verdicts for the journal, with {@code chosen} marked. */
     public List<CandidateVerdict> choosing(InstanceId chosen) {
         return verdicts.stream()
-                .map(v -> v.instance().equals(chosen)
-                        ? new CandidateVerdict(
-                                v.instance(), Verdict.CHOSEN, v.reason(), v.received(), v.timeline(), v.lagBytes())
-                        : v)
+                .map(v -> v.instance().equals(chosen) ? v.withVerdict(Verdict.CHOSEN) : v)
                 .toList();
     }
 

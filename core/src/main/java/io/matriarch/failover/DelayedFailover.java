@@ -33,15 +33,7 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
                         : new Assessment.Revoke(a.standbys(), a.reason() + passed, a.evidence());
             case Assessment.Promote a
             when !a.candidate().equals(leader.instance()) ->
-                isRunning()
-                        ? waiting(a.evidence())
-                        : new Assessment.Promote(
-                                a.candidate(),
-                                a.reason() + passed,
-                                a.evidence(),
-                                a.candidates(),
-                                a.standbys(),
-                                a.revokedAt());
+                isRunning() ? waiting(a.evidence()) : a.withReason(a.reason() + passed);
             case Assessment.Wait a -> isRunning() && a.needs().contains(Need.FENCE) ? waiting(a.evidence()) : a;
             case Assessment.Promote _, Assessment.Refuse _, Assessment.RestartLeader _, Assessment.Nothing _ -> answer;
         };

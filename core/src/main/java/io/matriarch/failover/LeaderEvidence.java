@@ -53,14 +53,7 @@ final class LeaderEvidence {
 
     static Assessment withCause(Assessment assessment, NodeView primary) {
         return switch (assessment) {
-            case Assessment.Promote a ->
-                new Assessment.Promote(
-                        a.candidate(),
-                        withCause(a.reason(), primary),
-                        a.evidence(),
-                        a.candidates(),
-                        a.standbys(),
-                        a.revokedAt());
+            case Assessment.Promote a -> a.withReason(withCause(a.reason(), primary));
             case Assessment.Revoke a ->
                 new Assessment.Revoke(a.standbys(), withCause(a.reason(), primary), a.evidence());
             case Assessment.RestartLeader a ->

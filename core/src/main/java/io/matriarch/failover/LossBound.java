@@ -38,13 +38,10 @@ public final class LossBound {
     static CandidateRanking rejecting(CandidateRanking ranking) {
         var verdicts = ranking.verdicts().stream()
                 .map(v -> v.verdict() == Verdict.ELIGIBLE
-                        ? new CandidateVerdict(
-                                v.instance(),
-                                Verdict.REJECTED,
-                                "its lag may exceed pg_rpo",
-                                v.received(),
-                                v.timeline(),
-                                v.lagBytes())
+                        ? v.with()
+                                .verdict(Verdict.REJECTED)
+                                .reason("its lag may exceed pg_rpo")
+                                .build()
                         : v)
                 .toList();
         return new CandidateRanking(verdicts, ranking.lastResorts(), ranking.favored());

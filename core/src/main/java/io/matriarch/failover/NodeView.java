@@ -1,5 +1,6 @@
 package io.matriarch.failover;
 
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -33,6 +34,7 @@ import java.util.Optional;
  * @param step what its supervisor is doing, for people
  * @param changes when things last changed that its reports show
  */
+@Withers
 public record NodeView(
         Contact contact,
         Optional<AgentReport> report,
@@ -45,7 +47,8 @@ public record NodeView(
         Optional<Instant> streamingSeenAt,
         Optional<Instant> fencedAt,
         Optional<String> step,
-        Changes changes) {
+        Changes changes)
+        implements NodeViewBuilder.With {
 
     /** How many marks a trail has, and how far apart they are at least: together they reach back for more than a second. */
     private static final int MARKS = 4;
@@ -103,19 +106,11 @@ public record NodeView(
     }
 
     public NodeView attached(Instant at) {
-        return new NodeView(
-                new Contact.Attached(at),
-                report,
-                reportedAt,
-                lastEnd,
-                trail,
-                Optional.empty(),
-                lastWellAt,
-                lastHeldAt,
-                streamingSeenAt,
-                Optional.empty(),
-                Optional.empty(),
-                changes);
+        return with().contact(new Contact.Attached(at))
+                .stoppedSince(Optional.empty())
+                .fencedAt(Optional.empty())
+                .step(Optional.empty())
+                .build();
     }
 
     public NodeView detached(Instant at, boolean hostAnswers, String why) {
@@ -123,19 +118,7 @@ public record NodeView(
             case Contact.Attached a -> at;
             case Contact.Detached d -> d.since();
         };
-        return new NodeView(
-                new Contact.Detached(since, hostAnswers, why),
-                report,
-                reportedAt,
-                lastEnd,
-                trail,
-                stoppedSince,
-                lastWellAt,
-                lastHeldAt,
-                streamingSeenAt,
-                fencedAt,
-                step,
-                changes);
+        return withContact(new Contact.Detached(since, hostAnswers, why));
     }
 
     public NodeView reported(AgentReport next, Instant at) {
@@ -167,68 +150,23 @@ public record NodeView(
     }
 
     public NodeView streaming(Instant at) {
-        return new NodeView(
-                contact,
-                report,
-                reportedAt,
-                lastEnd,
-                trail,
-                stoppedSince,
-                lastWellAt,
-                lastHeldAt,
-                Optional.of(at),
-                fencedAt,
-                step,
-                changes.caughtUp(postgres()));
+        return with().streamingSeenAt(Optional.of(at))
+                .changes(changes.caughtUp(postgres()))
+                .build();
     }
 
     public NodeView fenced(Instant at) {
-        return new NodeView(
-                contact,
-                report,
-                reportedAt,
-                lastEnd,
-                trail,
-                stoppedSince,
-                lastWellAt,
-                lastHeldAt,
-                streamingSeenAt,
-                Optional.of(at),
-                step,
-                changes.fenced());
+        return with().fencedAt(Optional.of(at)).changes(changes.fenced()).build();
     }
 
     /** With what its agent saw before this decider began. */
     public NodeView withWalUnchangedSince(Instant since) {
-        return new NodeView(
-                contact,
-                report,
-                reportedAt,
-                lastEnd,
-                trail,
-                stoppedSince,
-                lastWellAt,
-                lastHeldAt,
-                streamingSeenAt,
-                fencedAt,
-                step,
+        return withChanges(
                 new Changes(Optional.of(since), changes.healthAt(), changes.fencedSinceReport(), changes.highest()));
     }
 
     public NodeView doing(String what) {
-        return new NodeView(
-                contact,
-                report,
-                reportedAt,
-                lastEnd,
-                trail,
-                stoppedSince,
-                lastWellAt,
-                lastHeldAt,
-                streamingSeenAt,
-                fencedAt,
-                Optional.of(what),
-                changes);
+        return withStep(Optional.of(what));
     }
 
     public boolean isAttached() {

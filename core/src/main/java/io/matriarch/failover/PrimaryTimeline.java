@@ -30,13 +30,7 @@ final class PrimaryTimeline {
                 .filter(own -> isLater(own, leader) || node.word().isPresent())
                 .or(() -> isPromotionUnreported(leader) ? inferred(leader, state, seen) : Optional.empty())
                 .filter(timeline -> isLater(timeline, leader))
-                .map(timeline -> new Leadership(
-                        leader.instance(),
-                        leader.epoch(),
-                        timeline,
-                        leader.since(),
-                        leader.begins(),
-                        leader.unfinished()))
+                .map(timeline -> leader.withTimeline(timeline))
                 .orElse(leader);
     }
 

@@ -88,7 +88,7 @@ final class AdoptionProgressTest {
                         "the leader key is held by pg-test-2 at etcd revision 9");
         assertThat(Assignments.of(state, instance(2)))
                 .contains(new Assignment.Lead(FOURTH, false, Optional.of(SYSTEM), Optional.empty(), Optional.empty())
-                        .continuing(Optional.of(RecordedHistory.of(new Timeline(4), GivenUp.nothing(SYSTEM)))));
+                        .withHistory(Optional.of(RecordedHistory.of(new Timeline(4), GivenUp.nothing(SYSTEM)))));
         assertThat(state.replacesUntil()).contains(now);
     }
 

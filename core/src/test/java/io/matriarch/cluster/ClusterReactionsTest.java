@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.internal.common.MembershipProgress;
 import io.matriarch.failover.Timings;
-import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
@@ -792,30 +791,11 @@ class ClusterReactionsTest {
                 new InstanceSpec(instance(4), new NodeAddress("10.10.10.14"), DeclaredRole.REPLICA), scene.now()));
         scene.attached(4).standbyAt(4, "0/3000000").streamedFromBy(1, 4);
         var armed = scene.seen().node(instance(1)).report().orElseThrow();
-        var alone = new AgentReport(
-                armed.sequence(),
-                armed.instance(),
-                armed.accepted(),
-                armed.postgres(),
-                armed.heldEpoch(),
-                armed.authority(),
-                armed.activity(),
-                armed.outcomes(),
-                armed.obstacle(),
-                armed.pledged(),
-                armed.ailment(),
-                armed.troubles(),
-                armed.appeal(),
-                armed.archive(),
-                armed.probe(),
-                armed.awaitsFirstWrite(),
-                armed.newerConfiguration(),
-                armed.storage(),
-                armed.site(),
-                armed.clients(),
-                Optional.of(true),
-                Optional.empty(),
-                Optional.empty());
+        var alone = armed.with()
+                .onlyMember(Optional.of(true))
+                .conditions(Optional.empty())
+                .lagging(Optional.empty())
+                .build();
         var seen = scene.seen().with(instance(1), node -> node.reported(alone, scene.now()));
 
         assertThat(MembershipProgress.events(

@@ -75,7 +75,7 @@ class RestoreProgressTest {
         assertThat(Assignments.of(scene.state(), instance(1)))
                 .contains(new Assignment.Lead(
                                 new Epoch(2), false, scene.state().system(), Optional.empty(), Optional.empty())
-                        .with(Optional.of(restore)));
+                        .withRestored(Optional.of(restore)));
         assertThat(Assignments.of(scene.state(), instance(2)))
                 .hasValueSatisfying(goal -> assertThat(goal)
                         .isInstanceOfSatisfying(

@@ -85,7 +85,7 @@ class PoolLimitsTest {
     @Test
     void undeclaredRolesAreLimitedByTheirDatabase() {
         var open = databases(3).stream()
-                .map(database -> database.askedBy(Optional.of(new RoleName("role1"))))
+                .map(database -> database.withAsker(Optional.of(new RoleName("role1"))))
                 .toList();
 
         assertThat(limits("true", open, 1).databases())

@@ -358,29 +358,7 @@ public final class Scene {
     /** What that primary said last, and that these standbys do not keep up. */
     public Scene showingLag(int seq, Integer... standbys) {
         var last = lastReport(seq);
-        var report = new AgentReport(
-                last.sequence(),
-                last.instance(),
-                last.accepted(),
-                last.postgres(),
-                last.heldEpoch(),
-                last.authority(),
-                last.activity(),
-                last.outcomes(),
-                last.obstacle(),
-                last.pledged(),
-                last.ailment(),
-                last.troubles(),
-                last.appeal(),
-                last.archive(),
-                last.probe(),
-                last.awaitsFirstWrite(),
-                last.newerConfiguration(),
-                last.storage(),
-                last.site(),
-                last.clients(),
-                last.onlyMember(),
-                last.conditions(),
+        var report = last.withLagging(
                 Optional.of(Stream.of(standbys).map(Scene::instance).toList()));
         seen = seen.with(instance(seq), node -> node.reported(report, now));
         return this;
@@ -408,7 +386,7 @@ public final class Scene {
         var disk = Optional.of(new Supplies.Disk(freeBytes, 1L << 40));
         return said(
                 seq,
-                last.postgres().with(new Supplies(Optional.empty(), disk, disk, Optional.empty())),
+                last.postgres().withSupplies(new Supplies(Optional.empty(), disk, disk, Optional.empty())),
                 ailment,
                 Optional.empty());
     }
@@ -420,7 +398,7 @@ public final class Scene {
                 "data", true, freeBytes, 1L << 40, Optional.empty(), Optional.empty(), Optional.empty());
         return said(
                 seq,
-                server.with(server.supplies().with(new DiskReport(List.of(volume), false, List.of()))),
+                server.withSupplies(server.supplies().with(new DiskReport(List.of(volume), false, List.of()))),
                 Optional.of(Ailment.WAL_DISK_FULL).filter(_ -> volume.almostFull()),
                 Optional.empty());
     }
@@ -877,30 +855,10 @@ public final class Scene {
     /** Its last report again, with these conditions. */
     public Scene withConditions(int seq, Condition... conditions) {
         var last = lastReport(seq);
-        var report = new AgentReport(
-                ++sequence,
-                last.instance(),
-                last.accepted(),
-                last.postgres(),
-                last.heldEpoch(),
-                last.authority(),
-                last.activity(),
-                last.outcomes(),
-                last.obstacle(),
-                last.pledged(),
-                last.ailment(),
-                last.troubles(),
-                last.appeal(),
-                last.archive(),
-                last.probe(),
-                last.awaitsFirstWrite(),
-                last.newerConfiguration(),
-                last.storage(),
-                last.site(),
-                last.clients(),
-                last.onlyMember(),
-                Optional.of(List.of(conditions)),
-                last.lagging());
+        var report = last.with()
+                .sequence(++sequence)
+                .conditions(Optional.of(List.of(conditions)))
+                .build();
         reports.put(instance(seq), report);
         seen = seen.with(instance(seq), node -> node.reported(report, now));
         return this;

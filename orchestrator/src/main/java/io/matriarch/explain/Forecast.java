@@ -134,7 +134,7 @@ final class Forecast {
                                 List.of(),
                                 server.version(),
                                 server.failure())
-                        .with(server.supplies()),
+                        .withSupplies(server.supplies()),
                 Optional.empty(),
                 Duration.ZERO,
                 Optional.empty(),

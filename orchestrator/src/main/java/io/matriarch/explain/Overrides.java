@@ -9,7 +9,6 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.spec.PatroniTags;
 import io.matriarch.protocol.spec.Units;
 import io.matriarch.protocol.spec.ZonePolicy;
 import java.time.Duration;
@@ -42,17 +41,14 @@ public record Overrides(
         InstanceSpec on(InstanceSpec spec) {
             var old = spec.patroni();
             var isPriority = name.equals("failover_priority");
-            var changed = new PatroniTags(
-                    isPriority
-                            ? value == 0 || old.nofailover()
-                            : name.equals("nofailover") ? value == 1 : old.nofailover(),
-                    old.noloadbalance(),
-                    name.equals("nosync") ? value == 1 : old.nosync(),
-                    old.clonefrom(),
-                    old.replicatefrom(),
-                    isPriority ? Optional.of(value) : old.priority(),
-                    old.others(),
-                    old.typed());
+            var changed = old.with()
+                    .nofailover(
+                            isPriority
+                                    ? value == 0 || old.nofailover()
+                                    : name.equals("nofailover") ? value == 1 : old.nofailover())
+                    .nosync(name.equals("nosync") ? value == 1 : old.nosync())
+                    .priority(isPriority ? Optional.of(value) : old.priority())
+                    .build();
             var tags = spec.tags().orElse(InstanceTags.NONE);
             return new InstanceSpec(
                     spec.id(),
@@ -162,25 +158,13 @@ public record Overrides(
     }
 
     DecisionInputs on(DecisionInputs inputs) {
-        return new DecisionInputs(
-                rto.orElse(inputs.rto()),
-                rpoBytes.orElse(inputs.rpoBytes()),
-                inputs.epoch(),
-                inputs.leader(),
-                inputs.instances().stream().map(this::tagged).toList(),
-                inputs.standbys(),
-                inputs.paused(),
-                inputs.system(),
-                inputs.upstream(),
-                inputs.suspicion(),
-                inputs.change(),
-                inputs.request(),
-                inputs.observed(),
-                Optional.of(zones.on(inputs.zones().orElse(ZonePolicy.NONE))),
-                inputs.syncNodeCount(),
-                inputs.givenUp(),
-                inputs.majorUpgrade(),
-                failoverDelay.or(inputs::failoverDelay));
+        return inputs.with()
+                .rto(rto.orElse(inputs.rto()))
+                .rpoBytes(rpoBytes.orElse(inputs.rpoBytes()))
+                .instances(inputs.instances().stream().map(this::tagged).toList())
+                .zones(Optional.of(zones.on(inputs.zones().orElse(ZonePolicy.NONE))))
+                .failoverDelay(failoverDelay.or(inputs::failoverDelay))
+                .build();
     }
 
     private InstanceState tagged(InstanceState instance) {

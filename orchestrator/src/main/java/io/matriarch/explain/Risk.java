@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.explain.internal.SiteSummary;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.schema.Is;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * @param lossNotes what else would or might be lost, such as unlogged tables; absent if there is nothing
  * @param backupCopies absent unless the repository is a directory on each host
  */
+@Withers
 @Schema("Risk")
 @JsonNaming(SnakeCaseStrategy.class)
 public record Risk(
@@ -46,7 +48,8 @@ public record Risk(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Proof> lastProof,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteSummary> site,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> lossNotes,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BackupCopies> backupCopies) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BackupCopies> backupCopies)
+        implements RiskBuilder.With {
 
     /** Without a drill and another site. */
     public Risk(
@@ -150,22 +153,6 @@ public record Risk(
 
     /** The same without the verdicts. */
     public Risk withoutCandidates() {
-        return new Risk(
-                cluster,
-                level,
-                primary,
-                successor,
-                ties,
-                outageSeconds,
-                lossBytes,
-                lossAtMostBytes,
-                rtoSeconds,
-                rpoBytes,
-                findings,
-                List.of(),
-                lastProof,
-                site,
-                lossNotes,
-                backupCopies);
+        return withCandidates(List.of());
     }
 }

@@ -2,6 +2,7 @@ package io.matriarch.handover;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.json.ProtocolJson;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.InstanceId;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param pooler of a PgBouncer that runs there: its pool mode, a space, and the startup parameters that it ignores
  * @param keyReaders the running programs that follow Patroni's keys
  */
+@Withers
 record HostSurvey(
         InstanceId instance,
         NodeAddress address,
@@ -32,7 +34,8 @@ record HostSurvey(
         List<String> passwordFile,
         Optional<String> pooler,
         Optional<String> upstreamAddress,
-        List<String> keyReaders) {
+        List<String> keyReaders)
+        implements HostSurveyBuilder.With {
 
     private static final Pattern FIELD = Pattern.compile("((?:[^:\\\\]|\\\\.)*+)(?::|$)");
 
@@ -152,11 +155,6 @@ record HostSurvey(
 
     Optional<String> ignoredStartupParameters() {
         return pooler.map(line -> line.replaceFirst("^\\S*", "").strip()).filter(names -> !names.isEmpty());
-    }
-
-    HostSurvey as(InstanceId other) {
-        return new HostSurvey(
-                other, address, server, patroni, problems, passwordFile, pooler, upstreamAddress, keyReaders);
     }
 
     /** Empty text for a parameter that this version does not have. */

@@ -81,7 +81,7 @@ final class SurveyedInventory {
         var ids = AdoptedNames.instances(
                 name, hosts.stream().map(SurveyedInventory::memberName).toList());
         return new ClusterSurvey(IntStream.range(0, hosts.size())
-                .mapToObj(i -> hosts.get(i).as(ids.get(i)))
+                .mapToObj(i -> hosts.get(i).withInstance(ids.get(i)))
                 .toList());
     }
 

@@ -36,10 +36,10 @@ final class DetailResource {
     List<Route> routes() {
         return List.of(
                 Route.get("/v1/clusters/{name}/instances", this::instances)
-                        .as(Contract.of("List the pending restarts and replication slots of each instance.")
+                        .withContract(Contract.of("List the pending restarts and replication slots of each instance.")
                                 .returning(Reply.list(InstanceBody.class, "One entry for each instance."))),
                 Route.get("/v1/clusters/{name}/history", this::history)
-                        .as(Contract.of("List the events of a cluster as sentences.")
+                        .withContract(Contract.of("List the events of a cluster as sentences.")
                                 .taking(Parameters.FROM, LIMIT)
                                 .returning(Reply.list(HistoryLineBody.class, "The events, in journal order."))
                                 .withoutTimeout()));

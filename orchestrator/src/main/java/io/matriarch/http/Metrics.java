@@ -99,7 +99,7 @@ final class Metrics implements AutoCloseable {
     List<Route> routes() {
         return List.of(Route.get("/metrics", this::scrape)
                 .checkingScope()
-                .as(Contract.of("Get Prometheus metrics.")
+                .withContract(Contract.of("Get Prometheus metrics.")
                         .returning(Reply.text("text/plain", "Text exposition format 0.0.4."))));
     }
 

@@ -33,12 +33,12 @@ final class ProbeResource {
         return List.of(
                 Route.get("/healthz", call -> done(Answers.text(200, "alive\n")))
                         .withoutToken()
-                        .as(Contract.of("Liveness probe.")
+                        .withContract(Contract.of("Liveness probe.")
                                 .returning(Reply.text("text/plain", "The process is running."))
                                 .withoutTimeout()),
                 Route.get("/readyz", this::readiness)
                         .withoutToken()
-                        .as(Contract.of("Readiness probe.")
+                        .withContract(Contract.of("Readiness probe.")
                                 .returning(Reply.text(
                                         "text/plain",
                                         "The journal can be written and all cluster state is recovered from it."))
@@ -49,7 +49,7 @@ final class ProbeResource {
                                 call -> done(HttpResponse.create()
                                         .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, openApi))))
                         .checkingScope()
-                        .as(Contract.of("Get the OpenAPI document.")
+                        .withContract(Contract.of("Get the OpenAPI document.")
                                 .returning(JsonNode.class, "The OpenAPI document.")
                                 .withoutTimeout()));
     }

@@ -1,6 +1,7 @@
 package io.matriarch.inventory;
 
 import io.matriarch.inventory.yaml.YamlNode;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.DatabaseName;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
  * @param variables everything that holds for each instance after inheritance, also what nobody acts on yet
  * @param restPassword for write requests to the agents' REST port
  */
+@Withers
 public record DeclaredCluster(
         ClusterSpec spec,
         SortedMap<RoleName, Secret> passwords,
@@ -33,7 +35,8 @@ public record DeclaredCluster(
         BackupSecrets backupSecrets,
         SortedMap<DatabaseName, Secret> baselines,
         SortedMap<InstanceId, SortedMap<String, YamlNode>> variables,
-        Optional<Secret> restPassword) {
+        Optional<Secret> restPassword)
+        implements DeclaredClusterBuilder.With {
 
     /** Without credentials for the REST API. */
     public DeclaredCluster(

@@ -83,11 +83,11 @@ final class PeripheryReader {
             reader.findings().adjusted(host.where(), "pool_auth_user has no effect without pgbouncer_auth_query: true");
         }
         var asked = databases.stream()
-                .map(database -> database.askedBy(
+                .map(database -> database.withAsker(
                         asks ? database.asker().or(() -> Optional.of(MetricsSpec.ROLE.name())) : Optional.empty()))
                 .toList();
         return Optional.of(new PoolerSpec(port, mode, asked, users)
-                .encrypted(host.get("pgbouncer_sslmode").flatMap(this::encryption)));
+                .withEncryption(host.get("pgbouncer_sslmode").flatMap(this::encryption)));
     }
 
     private Optional<Encryption> encryption(Value at) {

@@ -68,8 +68,8 @@ public final class TlsDefaults {
 
     private static ClusterSettings withPlainPooler(ClusterSettings settings) {
         var around = settings.around();
-        return settings.withPeriphery(
-                around.withPooler(around.pooler().map(pooler -> pooler.encrypted(Optional.of(Encryption.DISABLED)))));
+        return settings.withPeriphery(around.withPooler(
+                around.pooler().map(pooler -> pooler.withEncryption(Optional.of(Encryption.DISABLED)))));
     }
 
     /** The user's own settings that leave a connection unencrypted or unverified. */

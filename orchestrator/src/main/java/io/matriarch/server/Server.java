@@ -182,7 +182,7 @@ public final class Server {
                 .map(jump -> new SshAccess.JumpHost(
                         jump.user(), jump.address().host(), jump.address().port()));
         return SshSettings.of(ssh.user(), ssh.port(), identity, ssh.knownHosts())
-                .with(new SshAccess(ssh.passphrase(), ssh.agentSocket(), jumpHost));
+                .withAccess(new SshAccess(ssh.passphrase(), ssh.agentSocket(), jumpHost));
     }
 
     private static Path usualIdentity(boolean hasSshAgent) {

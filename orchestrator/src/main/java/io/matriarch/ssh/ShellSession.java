@@ -59,16 +59,12 @@ public final class ShellSession implements AutoCloseable {
      */
     public static Connection open(SshSettings settings, Login login, List<String> aliases, Duration scriptTimeout) {
         var threads = Executors.newVirtualThreadPerTaskExecutor();
-        var timed = new SshSettings(
-                settings.user(),
-                settings.port(),
-                settings.identityFile(),
-                settings.knownHostsFile(),
-                CONNECT_TIMEOUT,
-                scriptTimeout,
-                scriptTimeout,
-                KEEPALIVE,
-                settings.access());
+        var timed = settings.with()
+                .connectPatience(CONNECT_TIMEOUT)
+                .callPatience(scriptTimeout)
+                .helloPatience(scriptTimeout)
+                .keepAliveEvery(KEEPALIVE)
+                .build();
         try {
             var route = new SshRoute(login.host(), login.port(), login.user(), aliases);
             return new Connection.Opened(new ShellSession(SshSession.connect(timed, route, threads), threads));

@@ -49,7 +49,7 @@ final class SshRoutes {
                 .map(last -> List.of(last.route()))
                 .orElseGet(() -> SshRoute.candidates(profile, settings));
         var endpoints = routes.stream().map(SshRoute::endpoint).distinct().count();
-        return first(routes, settings.connectingWithin(patience.dividedBy(endpoints)));
+        return first(routes, settings.withConnectPatience(patience.dividedBy(endpoints)));
     }
 
     /** The connection of the node's last link, which may have ended. */

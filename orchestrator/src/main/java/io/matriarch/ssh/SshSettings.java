@@ -1,6 +1,7 @@
 package io.matriarch.ssh;
 
 import io.matriarch.protocol.Require;
+import io.matriarch.protocol.Withers;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -15,6 +16,7 @@ import java.time.Duration;
  * @param helloPatience how long an agent that has run for a while may take to answer; after that it is replaced
  * @param keepAliveEvery whole seconds; six unanswered keepalives end a connection
  */
+@Withers
 public record SshSettings(
         String user,
         int port,
@@ -24,7 +26,8 @@ public record SshSettings(
         Duration callPatience,
         Duration helloPatience,
         Duration keepAliveEvery,
-        SshAccess access) {
+        SshAccess access)
+        implements SshSettingsBuilder.With {
 
     public SshSettings {
         Require.that(!user.isBlank(), "the SSH user is empty");
@@ -55,20 +58,6 @@ public record SshSettings(
                 SshAccess.PLAIN);
     }
 
-    /** The same with a passphrase, an ssh-agent or a jump host. */
-    public SshSettings with(SshAccess other) {
-        return new SshSettings(
-                user,
-                port,
-                identityFile,
-                knownHostsFile,
-                connectPatience,
-                callPatience,
-                helloPatience,
-                keepAliveEvery,
-                other);
-    }
-
     /** With patience that suits a data centre. */
     public static SshSettings of(String user, int port, Path identityFile, Path knownHostsFile) {
         return new SshSettings(
@@ -80,18 +69,5 @@ public record SshSettings(
                 Duration.ofSeconds(15),
                 Duration.ofSeconds(20),
                 Duration.ofSeconds(1));
-    }
-
-    SshSettings connectingWithin(Duration patience) {
-        return new SshSettings(
-                user,
-                port,
-                identityFile,
-                knownHostsFile,
-                patience,
-                callPatience,
-                helloPatience,
-                keepAliveEvery,
-                access);
     }
 }

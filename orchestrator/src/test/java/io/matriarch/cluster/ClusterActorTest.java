@@ -230,7 +230,7 @@ class ClusterActorTest {
         var settings = Scene.declaration().settings();
         events.add(new ClusterReconfigured(
                 settings.withPeriphery(
-                        settings.around().withBackups(Optional.of(BackupSpec.LOCAL.at(Optional.of(times))))),
+                        settings.around().withBackups(Optional.of(BackupSpec.LOCAL.withSchedule(Optional.of(times))))),
                 java.time.Instant.parse("2026-01-02T00:00:00Z")));
         journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(events));
         var ahead =

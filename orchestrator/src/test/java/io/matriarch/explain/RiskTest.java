@@ -300,7 +300,7 @@ class RiskTest {
         var scene = aCluster();
         var nightly = new BackupSchedule(List.of(new BackupSchedule.Entry("0 1 * * *", BackupType.FULL)));
         var settings = scene.state().settings();
-        var declared = settings.around().withBackups(Optional.of(BackupSpec.LOCAL.at(Optional.of(nightly))));
+        var declared = settings.around().withBackups(Optional.of(BackupSpec.LOCAL.withSchedule(Optional.of(nightly))));
         scene.happened(new ClusterReconfigured(settings.withPeriphery(declared), scene.now()));
 
         assertThat(codes(withBackup(scene, "2025-12-30T01:30:00Z"))).containsExactly("backups-on-one-host");

@@ -260,9 +260,10 @@ class SshConnectorIT {
                 sshd.identityFile().toString()));
         assertThat(open(FIRST).lost().why()).contains("cannot be read or decrypted", "identity-passphrase is not set");
         try (var wrong = connector(settings()
-                        .with(new SshAccess(Optional.of(new Secret("guess")), Optional.empty(), Optional.empty())));
+                        .withAccess(
+                                new SshAccess(Optional.of(new Secret("guess")), Optional.empty(), Optional.empty())));
                 var right = connector(settings()
-                        .with(new SshAccess(
+                        .withAccess(new SshAccess(
                                 Optional.of(new Secret("open sesame")), Optional.empty(), Optional.empty())))) {
             assertThat(open(wrong, FIRST).lost().why())
                     .contains("cannot be read or decrypted")
@@ -275,8 +276,8 @@ class SshConnectorIT {
     void logsInWithTheKeyOfAnSshAgent() throws Exception {
         var socket = local.resolve("ssh-agent.sock");
         var agent = new ProcessBuilder("ssh-agent", "-D", "-a", socket.toString()).start();
-        try (var through =
-                connector(settings().with(new SshAccess(Optional.empty(), Optional.of(socket), Optional.empty())))) {
+        try (var through = connector(
+                settings().withAccess(new SshAccess(Optional.empty(), Optional.of(socket), Optional.empty())))) {
             Eventually.within(LIMIT, () -> Files.exists(socket));
             run(List.of(
                     "env",
@@ -297,8 +298,8 @@ class SshConnectorIT {
                     bastion.identityFile().resolveSibling("authorized_keys"),
                     Files.readString(sshd.identityFile().resolveSibling("identity.pub")));
             var jump = new SshAccess.JumpHost(Optional.empty(), TestSshd.ADDRESS, bastion.port());
-            try (var through =
-                    connector(settings().with(new SshAccess(Optional.empty(), Optional.empty(), Optional.of(jump))))) {
+            try (var through = connector(
+                    settings().withAccess(new SshAccess(Optional.empty(), Optional.empty(), Optional.of(jump))))) {
                 assertThat(open(through, FIRST).lost().why()).contains("port " + bastion.port(), "not recorded");
                 Files.writeString(
                         sshd.knownHostsFile(), Files.readString(bastion.knownHostsFile()), StandardOpenOption.APPEND);

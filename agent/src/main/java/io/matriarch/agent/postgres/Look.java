@@ -145,21 +145,10 @@ final class Look {
             var standbys = standbys(statement);
             var position = Lsn.parse(
                     Sql.values(connection, "EXECUTE matriarch_position").getFirst());
-            return new PostgresReport(
-                    primary.state(),
-                    primary.role(),
-                    primary.system(),
-                    primary.timeline(),
-                    Optional.of(position),
-                    primary.replayed(),
-                    primary.upstream(),
-                    standbys,
-                    primary.version(),
-                    primary.failure(),
-                    primary.supplies(),
-                    primary.parameters(),
-                    primary.replay(),
-                    primary.quarantined());
+            return primary.with()
+                    .position(Optional.of(position))
+                    .standbys(standbys)
+                    .build();
         }
     }
 

@@ -39,7 +39,7 @@ public final class Observation {
                 onDisk.timeline(),
                 Optional.empty(),
                 state == ServerState.UNKNOWN || isRefusal(answer) ? Optional.of(answer.problem()) : Optional.empty());
-        return full ? report.with(Supplies.NO_CONNECTION_LEFT) : report;
+        return full ? report.withSupplies(Supplies.NO_CONNECTION_LEFT) : report;
     }
 
     private static boolean isRefusal(Sql.Answer<PostgresReport> answer) {

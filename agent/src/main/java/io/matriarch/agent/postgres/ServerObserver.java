@@ -191,7 +191,7 @@ final class ServerObserver implements AutoCloseable {
     }
 
     private PostgresReport onItsDisks(PostgresReport report) {
-        return report.with(disks.complete(report.supplies())
+        return report.withSupplies(disks.complete(report.supplies())
                 .on(
                         DiskSpace.at(server.home.data()),
                         DiskSpace.at(server.home.data().resolve("pg_wal"))));

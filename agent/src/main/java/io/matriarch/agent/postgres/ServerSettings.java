@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Member;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
  * @param tls absent where the cluster uses no issued certificates
  * @param passwordChange absent where the system passwords were never rotated
  */
+@Withers
 public record ServerSettings(
         InstanceId instance,
         NodeAddress address,
@@ -37,7 +39,8 @@ public record ServerSettings(
         SortedMap<DatabaseName, Secret> baselines,
         Optional<SystemIdentifier> former,
         Optional<TlsConfig> tls,
-        Optional<PasswordChange> passwordChange) {
+        Optional<PasswordChange> passwordChange)
+        implements ServerSettingsBuilder.With {
 
     /** Of a cluster whose passwords were never rotated. */
     public ServerSettings(
@@ -140,35 +143,6 @@ public record ServerSettings(
 
     /** The same server with another certificate. */
     ServerSettings with(TlsConfig other) {
-        return new ServerSettings(
-                instance,
-                address,
-                cluster,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                Optional.of(other),
-                passwordChange);
-    }
-
-    /** The same server with other settings of its cluster. */
-    ServerSettings withCluster(ClusterSettings other) {
-        return new ServerSettings(
-                instance,
-                address,
-                other,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                tls,
-                passwordChange);
+        return withTls(Optional.of(other));
     }
 }

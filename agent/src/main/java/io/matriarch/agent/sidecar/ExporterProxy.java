@@ -61,16 +61,12 @@ final class ExporterProxy implements AutoCloseable {
                 .map(word -> word.equals(PostgresExporter.listenFlag(config, outer))
                         ? PostgresExporter.listenFlag(config, inner)
                         : word);
-        return new Sidecar(
-                exporter.name(),
-                exporter.debianPackage(),
-                Stream.concat(command, Stream.of("--web.config.file=" + WEB_FILE))
-                        .toList(),
-                files,
-                exporter.check(),
-                exporter.reload(),
-                Optional.of(Probe.http(config.address().value(), inner, "/")),
-                exporter.orders());
+        return exporter.with()
+                .command(Stream.concat(command, Stream.of("--web.config.file=" + WEB_FILE))
+                        .toList())
+                .files(files)
+                .probe(Optional.of(Probe.http(config.address().value(), inner, "/")))
+                .build();
     }
 
     /** Opens the exporter's declared port while a hidden one runs, and closes it when none is wanted. Returns why it cannot be opened. */

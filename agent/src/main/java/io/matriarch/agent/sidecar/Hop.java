@@ -61,17 +61,14 @@ enum Hop {
                     ? database.sized(enough, total - enough)
                     : database;
         }
-        return new PooledDatabase(
-                database.name(),
-                database.mode(),
-                database.size()
+        return database.with()
+                .size(database.size()
                         .or(database::reserve)
                         .map(_ ->
-                                size == 0 ? 0 : share(size + database.reserve().orElse(RESERVE))),
-                database.least(),
-                Optional.empty(),
-                database.most().map(this::share),
-                database.asker());
+                                size == 0 ? 0 : share(size + database.reserve().orElse(RESERVE))))
+                .reserve(Optional.empty())
+                .most(database.most().map(this::share))
+                .build();
     }
 
     PooledUser limits(PooledUser user) {

@@ -77,15 +77,7 @@ final class Pgbouncer {
     /** With files that every supported version reads. None where the cluster wants none. */
     static List<Sidecar> of(Situation situation) {
         return of(situation, Optional.empty(), HostAccess.unknown()).stream()
-                .map(newest -> new Sidecar(
-                        newest.name(),
-                        newest.debianPackage(),
-                        newest.command(),
-                        PoolerReload.forVersion(OLDEST, newest.files()),
-                        newest.check(),
-                        newest.reload(),
-                        newest.probe(),
-                        newest.orders()))
+                .map(newest -> newest.withFiles(PoolerReload.forVersion(OLDEST, newest.files())))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.protocol.Withers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
  * @param probe how to see that it still does its work
  * @param orders what it is told while it runs, each time that this changes; it needs a socket for that
  */
+@Withers
 public record Sidecar(
         String name,
         String debianPackage,
@@ -33,7 +35,8 @@ public record Sidecar(
         List<String> check,
         Reload reload,
         Optional<Probe> probe,
-        List<String> orders) {
+        List<String> orders)
+        implements SidecarBuilder.With {
 
     /** The file whose lines, such as {@code NAME=value}, are variables of the program's environment. */
     static final String ENVIRONMENT = "environment";
@@ -138,7 +141,7 @@ public record Sidecar(
 
     /** The same before it has been told anything. */
     Sidecar untold() {
-        return new Sidecar(name, debianPackage, command, files, check, reload, probe, List.of());
+        return withOrders(List.of());
     }
 
     /** Variables of its environment. */

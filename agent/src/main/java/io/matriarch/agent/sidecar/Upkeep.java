@@ -1,5 +1,6 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.protocol.Withers;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param silentSinceNanos when the first of them timed out
  * @param trouble what is wrong, for people
  */
+@Withers
 record Upkeep(
         Optional<Sidecar> taken,
         Optional<Sidecar> refused,
@@ -23,7 +25,8 @@ record Upkeep(
         long sinceNanos,
         int silences,
         long silentSinceNanos,
-        Optional<String> trouble) {
+        Optional<String> trouble)
+        implements UpkeepBuilder.With {
 
     /** Between two steps while something is wrong or pending. */
     static final Duration RETRY = Duration.ofSeconds(1);
@@ -111,15 +114,10 @@ record Upkeep(
 
     /** It has taken over another configuration, or other orders. */
     Upkeep following(Sidecar sidecar) {
-        return new Upkeep(
-                Optional.of(sidecar),
-                Optional.empty(),
-                failures,
-                notBeforeNanos,
-                sinceNanos,
-                silences,
-                silentSinceNanos,
-                Optional.empty());
+        return with().taken(Optional.of(sidecar))
+                .refused(Optional.empty())
+                .trouble(Optional.empty())
+                .build();
     }
 
     /** Its own check does not accept this configuration; one that runs goes on with the former. */
@@ -146,8 +144,7 @@ record Upkeep(
 
     /** That is reported until the next process answers. */
     Upkeep troubled(String why) {
-        return new Upkeep(
-                taken, refused, failures, notBeforeNanos, sinceNanos, silences, silentSinceNanos, Optional.of(why));
+        return withTrouble(Optional.of(why));
     }
 
     /** It could not be started, or has ended by itself. */
@@ -167,8 +164,7 @@ record Upkeep(
     Upkeep stopped(long nowNanos) {
         return silences >= MOST_SILENCES
                 ? failed(trouble.orElse("no response"), nowNanos)
-                : new Upkeep(
-                        Optional.empty(), refused, failures, notBeforeNanos, sinceNanos, 0, silentSinceNanos, trouble);
+                : with().taken(Optional.empty()).silences(0).build();
     }
 
     /** It has answered a question, or has nobody to ask; what it refused matters only while that is wanted. */
@@ -190,16 +186,11 @@ record Upkeep(
     /** It has not answered. Once is no trouble yet: one that has just been started may not listen so soon. */
     Upkeep silent(Sidecar sidecar, long nowNanos) {
         var since = silences == 0 ? nowNanos : silentSinceNanos;
-        return new Upkeep(
-                taken,
-                refused,
-                failures,
-                notBeforeNanos,
-                sinceNanos,
-                Math.min(
-                        silences + 1, nowNanos - since < LONGEST_SILENCE.toNanos() ? MOST_SILENCES - 1 : MOST_SILENCES),
-                since,
-                silences == 0 ? trouble : Optional.of(sidecar + " does not respond"));
+        return with().silences(Math.min(
+                        silences + 1, nowNanos - since < LONGEST_SILENCE.toNanos() ? MOST_SILENCES - 1 : MOST_SILENCES))
+                .silentSinceNanos(since)
+                .trouble(silences == 0 ? trouble : Optional.of(sidecar + " does not respond"))
+                .build();
     }
 
     /** Its port is closed. A process that is slow to start would be no faster after a restart. */

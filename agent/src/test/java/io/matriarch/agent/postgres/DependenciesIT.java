@@ -78,7 +78,7 @@ class DependenciesIT {
         var pooler = new PoolerSpec(
                 6432,
                 PoolMode.SESSION,
-                List.of(PooledDatabase.of(Sql.MAINTENANCE).askedBy(Optional.of(monitor))),
+                List.of(PooledDatabase.of(Sql.MAINTENANCE).withAsker(Optional.of(monitor))),
                 List.of());
         var declared = ClusterSettings.defaults()
                 .withPeriphery(Periphery.NONE
@@ -137,7 +137,7 @@ class DependenciesIT {
     @Test
     void noLoginIsLeftWaitingForALockedCatalogOfAPooledDatabase() throws SQLException {
         var monitor = MetricsSpec.ROLE.name();
-        var pooled = PooledDatabase.of(new DatabaseName("template1")).askedBy(Optional.of(monitor));
+        var pooled = PooledDatabase.of(new DatabaseName("template1")).withAsker(Optional.of(monitor));
         var declared = ClusterSettings.defaults()
                 .withPeriphery(Periphery.NONE
                         .withPooler(Optional.of(new PoolerSpec(6432, PoolMode.SESSION, List.of(pooled), List.of())))

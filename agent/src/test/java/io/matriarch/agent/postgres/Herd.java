@@ -318,24 +318,12 @@ public final class Herd implements AutoCloseable {
             List<RoleSpec> roles,
             List<DatabaseSpec> databases,
             SortedMap<String, String> parameters) {
-        return new ClusterSettings(
-                settings.rto(),
-                settings.rpoBytes(),
-                settings.namespace(),
-                port,
-                settings.restPort(),
-                settings.majorVersion(),
-                settings.checksums(),
-                settings.encoding(),
-                settings.locale(),
-                parameters,
-                roles,
-                databases,
-                settings.etcdEndpoints(),
-                settings.periphery(),
-                settings.interior(),
-                settings.safeguard(),
-                settings.named());
+        return settings.with()
+                .port(port)
+                .parameters(parameters)
+                .roles(roles)
+                .databases(databases)
+                .build();
     }
 
     private static int freePort() {

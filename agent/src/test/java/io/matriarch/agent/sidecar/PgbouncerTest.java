@@ -64,7 +64,7 @@ class PgbouncerTest {
                 PoolMode.TRANSACTION,
                 List.of(
                         PooledDatabase.of(new DatabaseName("shop")),
-                        PooledDatabase.of(new DatabaseName("till")).askedBy(Optional.of(new RoleName("asker")))),
+                        PooledDatabase.of(new DatabaseName("till")).withAsker(Optional.of(new RoleName("asker")))),
                 List.of(new PooledUser(APP, Optional.of(PoolMode.SESSION), Optional.empty())),
                 Optional.of(new AccessSpec(
                         List.of(

@@ -292,7 +292,7 @@ final class PoolerLoginsIT {
                 PoolMode.TRANSACTION,
                 Stream.of(databases)
                         .map(name ->
-                                PooledDatabase.of(new DatabaseName(name)).askedBy(Optional.of(new RoleName("alice"))))
+                                PooledDatabase.of(new DatabaseName(name)).withAsker(Optional.of(new RoleName("alice"))))
                         .toList(),
                 passwords.keySet().stream()
                         .map(user -> new PooledUser(user, Optional.empty(), Optional.empty()))

@@ -144,7 +144,7 @@ final class ReplicaLagIT {
 
     private static PostgresReport standby(int secondsBehind, boolean streams) {
         return server(ServerRole.STANDBY, streams)
-                .with(new Supplies(
+                .withSupplies(new Supplies(
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),

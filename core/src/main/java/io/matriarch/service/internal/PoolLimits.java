@@ -147,14 +147,11 @@ public final class PoolLimits {
         var size = Math.min(POOL_SIZE, largestPool());
         var reserve = Math.min(RESERVE, largestPool() - size);
         var isCut = !isSized && size + reserve < POOL_SIZE + RESERVE;
-        return new PooledDatabase(
-                database.name(),
-                database.mode(),
-                isCut ? Optional.of(size) : database.size(),
-                database.least(),
-                isCut ? Optional.of(reserve) : database.reserve(),
-                isByRole ? Optional.empty() : Optional.of((int) Math.max(share, declaredSize(database))),
-                database.asker());
+        return database.with()
+                .size(isCut ? Optional.of(size) : database.size())
+                .reserve(isCut ? Optional.of(reserve) : database.reserve())
+                .most(isByRole ? Optional.empty() : Optional.of((int) Math.max(share, declaredSize(database))))
+                .build();
     }
 
     /** PgBouncer takes no connection from a busy pool for another, so no pool gets all of a limit that it shares. */

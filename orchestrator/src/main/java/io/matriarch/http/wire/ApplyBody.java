@@ -7,6 +7,7 @@ import io.matriarch.explain.internal.plan.Planned;
 import io.matriarch.failover.Timings;
 import io.matriarch.inventory.InventoryNotice;
 import io.matriarch.inventory.PlanStep;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.schema.Is;
@@ -31,6 +32,7 @@ import java.util.Optional;
  * @param destroys what the command deletes, overwrites or gives up; empty if nothing
  * @param plans what the command does, for each cluster or host
  */
+@Withers
 @Schema("ApplyAnswer")
 public record ApplyBody(
         String file,
@@ -42,7 +44,7 @@ public record ApplyBody(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> continueAfter,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<PlanBody>> plans)
-        implements Planned {
+        implements Planned, ApplyBodyBuilder.With {
 
     /** The kind of a step that repairs what was changed by hand. */
     public static final String REPAIR = "repair";
@@ -60,16 +62,9 @@ public record ApplyBody(
         next.clusters().stream()
                 .filter(cluster -> cluster.answer().isPresent())
                 .forEach(cluster -> all.put(cluster.name(), cluster));
-        return new ApplyBody(
-                file,
-                dryRun,
-                changes,
-                steps,
-                notices,
-                List.copyOf(all.values()),
-                next.continueAfter(),
-                destroys,
-                plans);
+        return with().clusters(List.copyOf(all.values()))
+                .continueAfter(next.continueAfter())
+                .build();
     }
 
     /** The sentences of what was changed by hand, and is or would be repaired. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.explain.internal.plan.PlanBody;
 import io.matriarch.explain.internal.plan.Planned;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Schema;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param destroys what the command deletes, overwrites or gives up; empty if nothing
  * @param plans what the command does, for each cluster or host
  */
+@Withers
 @Schema("Handover")
 public record HandoverBody(
         @Is(ClusterName.class) String cluster,
@@ -30,4 +32,4 @@ public record HandoverBody(
         Optional<AnswerBody> answer,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<PlanBody>> plans)
-        implements Planned {}
+        implements Planned, HandoverBodyBuilder.With {}

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
@@ -37,6 +38,7 @@ import java.util.TreeMap;
  * @param passwordChange absent where the system passwords were never rotated
  * @param patroni absent unless the inventory declares credentials for the REST API
  */
+@Withers
 public record AgentConfig(
         InstanceId instance,
         NodeAddress address,
@@ -58,7 +60,8 @@ public record AgentConfig(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> issuedAt,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TlsConfig> tls,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PasswordChange> passwordChange,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PatroniApi> patroni) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PatroniApi> patroni)
+        implements AgentConfigBuilder.With {
 
     /** Without credentials for the REST API. */
     public AgentConfig(
@@ -168,80 +171,17 @@ public record AgentConfig(
 
     /** The same, issued at {@code time}. */
     public AgentConfig issued(Instant time) {
-        return new AgentConfig(
-                instance,
-                address,
-                baseDirectory,
-                binDirectory,
-                etcdEndpoints,
-                lease,
-                settings,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                paused,
-                etcdAccess,
-                handsOff,
-                Optional.of(time),
-                tls,
-                passwordChange,
-                patroni);
+        return withIssuedAt(Optional.of(time));
     }
 
     /** The same with the write requests of the REST API enabled. */
     public AgentConfig with(PatroniApi api) {
-        return new AgentConfig(
-                instance,
-                address,
-                baseDirectory,
-                binDirectory,
-                etcdEndpoints,
-                lease,
-                settings,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                paused,
-                etcdAccess,
-                handsOff,
-                issuedAt,
-                tls,
-                passwordChange,
-                Optional.of(api));
+        return withPatroni(Optional.of(api));
     }
 
     /** The same with a certificate. */
     public AgentConfig with(TlsConfig other) {
-        return new AgentConfig(
-                instance,
-                address,
-                baseDirectory,
-                binDirectory,
-                etcdEndpoints,
-                lease,
-                settings,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                paused,
-                etcdAccess,
-                handsOff,
-                issuedAt,
-                Optional.of(other),
-                passwordChange,
-                patroni);
+        return withTls(Optional.of(other));
     }
 
     /** Without a certificate. */
@@ -366,28 +306,7 @@ public record AgentConfig(
 
     /** The same in a pause with hands off. */
     public AgentConfig withHandsOff() {
-        return new AgentConfig(
-                instance,
-                address,
-                baseDirectory,
-                binDirectory,
-                etcdEndpoints,
-                lease,
-                settings,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                Optional.of(true),
-                etcdAccess,
-                Optional.of(true),
-                issuedAt,
-                tls,
-                passwordChange,
-                patroni);
+        return with().paused(Optional.of(true)).handsOff(Optional.of(true)).build();
     }
 
     /** Of a cluster whose backups need no secrets. */
@@ -424,27 +343,6 @@ public record AgentConfig(
 
     /** The same during or after a password rotation. */
     public AgentConfig with(PasswordChange change) {
-        return new AgentConfig(
-                instance,
-                address,
-                baseDirectory,
-                binDirectory,
-                etcdEndpoints,
-                lease,
-                settings,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                paused,
-                etcdAccess,
-                handsOff,
-                issuedAt,
-                tls,
-                Optional.of(change),
-                patroni);
+        return withPasswordChange(Optional.of(change));
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
@@ -40,6 +41,7 @@ import java.util.Optional;
  * @param conditions the {@code troubles} with their codes; absent if there are none, and from 0.4.0. Read them with {@link Condition#in}
  * @param lagging on a primary that is not strict, the standbys that must not be synchronous: they do not keep up, or have not for long enough
  */
+@Withers
 @OnClockCorrection(OnClockCorrection.Rule.STAYS)
 public record AgentReport(
         long sequence,
@@ -64,7 +66,8 @@ public record AgentReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ClientsReport> clients,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> onlyMember,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Condition>> conditions,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<InstanceId>> lagging) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<InstanceId>> lagging)
+        implements AgentReportBuilder.With {
 
     /** Of an instance that does not count on being the only member. */
     public AgentReport(
@@ -299,30 +302,7 @@ public record AgentReport(
     }
 
     private AgentReport with(PostgresReport server, Optional<NewerConfiguration> found, Optional<ClientsReport> seen) {
-        return new AgentReport(
-                sequence,
-                instance,
-                accepted,
-                server,
-                heldEpoch,
-                authority,
-                activity,
-                outcomes,
-                obstacle,
-                pledged,
-                ailment,
-                troubles,
-                appeal,
-                archive,
-                probe,
-                awaitsFirstWrite,
-                found,
-                storage,
-                site,
-                seen,
-                onlyMember,
-                conditions,
-                lagging);
+        return with().postgres(server).newerConfiguration(found).clients(seen).build();
     }
 
     /** See {@link #lagging}. */

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.spec.BackupType;
 import java.time.Instant;
@@ -75,6 +76,7 @@ public record ArchiveReport(
      * @param from where the WAL begins that is needed to restore it
      * @param to where it ends: nothing earlier can be restored from it
      */
+    @Withers
     public record Backup(
             String label,
             BackupType type,
@@ -83,5 +85,6 @@ public record ArchiveReport(
             long bytes,
             long storedBytes,
             Lsn from,
-            Lsn to) {}
+            Lsn to)
+            implements ArchiveReportBackupBuilder.With {}
 }

@@ -3,6 +3,7 @@ package io.matriarch.protocol.agent;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
@@ -48,6 +49,7 @@ public sealed interface Assignment {
      * @param standbyEpoch the epoch of a standby leader that it replaces. It then takes the key from that leader, and from no later one
      * @param waiver why it may run without a write deadline; a decider of 0.4.0 or earlier sends none
      */
+    @Withers
     record Lead(
             Epoch epoch,
             boolean mayInitialize,
@@ -61,7 +63,7 @@ public sealed interface Assignment {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteRecord> site,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> standbyEpoch,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DeadlineWaiver> waiver)
-            implements Assignment {
+            implements Assignment, AssignmentLeadBuilder.With {
 
         /** With a write deadline. */
         public Lead(
@@ -161,91 +163,6 @@ public sealed interface Assignment {
                 Optional<Quorum> quorum) {
             this(epoch, mayInitialize, system, notBefore, quorum, Optional.empty(), Optional.empty());
         }
-
-        /** The same with data that was restored. */
-        public Lead with(Optional<OperationId> restore) {
-            return new Lead(
-                    epoch,
-                    mayInitialize,
-                    system,
-                    notBefore,
-                    quorum,
-                    restore,
-                    upstream,
-                    timeline,
-                    history,
-                    site,
-                    standbyEpoch,
-                    waiver);
-        }
-
-        /** The same for a primary whose promotion is in the journal. */
-        public Lead continuing(Optional<RecordedHistory> recorded) {
-            return new Lead(
-                    epoch,
-                    mayInitialize,
-                    system,
-                    notBefore,
-                    quorum,
-                    restored,
-                    upstream,
-                    timeline,
-                    recorded,
-                    site,
-                    standbyEpoch,
-                    waiver);
-        }
-
-        /** The same in one of two sites. */
-        public Lead at(Optional<SiteRecord> record) {
-            return new Lead(
-                    epoch,
-                    mayInitialize,
-                    system,
-                    notBefore,
-                    quorum,
-                    restored,
-                    upstream,
-                    timeline,
-                    history,
-                    record,
-                    standbyEpoch,
-                    waiver);
-        }
-
-        /** The same in place of the standby leader of that epoch. */
-        public Lead replacing(Optional<Epoch> standbyLeader) {
-            return new Lead(
-                    epoch,
-                    mayInitialize,
-                    system,
-                    notBefore,
-                    quorum,
-                    restored,
-                    upstream,
-                    timeline,
-                    history,
-                    site,
-                    standbyLeader,
-                    waiver);
-        }
-
-        /** The same with that reason to run without a write deadline. */
-        public Lead waiving(Optional<DeadlineWaiver> reason) {
-            return new Lead(
-                    epoch,
-                    mayInitialize,
-                    system,
-                    notBefore,
-                    quorum,
-                    restored,
-                    upstream,
-                    timeline,
-                    history,
-                    site,
-                    standbyEpoch,
-                    reason);
-        }
     }
 
     /**
@@ -285,6 +202,7 @@ public sealed interface Assignment {
      * @param history what a rewind or clone may discard; without it, no commit
      * @param succeeds whether this standby is to take over once {@code leader} has stopped in a switchover
      */
+    @Withers
     record Follow(
             Epoch epoch,
             InstanceId leader,
@@ -301,7 +219,7 @@ public sealed interface Assignment {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> counted,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecordedHistory> history,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> succeeds)
-            implements Assignment {
+            implements Assignment, AssignmentFollowBuilder.With {
 
         /** For a standby that is no successor. */
         public Follow(
@@ -456,62 +374,18 @@ public sealed interface Assignment {
                 Optional<SharedWal> wal,
                 Optional<Boolean> gentle,
                 Optional<Boolean> late) {
-            return new Follow(
-                    epoch,
-                    leader,
-                    leaderAddress,
-                    leaderPort,
-                    leaderReady,
-                    system,
-                    quorum,
-                    via,
-                    from,
-                    wal,
-                    gentle,
-                    late,
-                    named,
-                    history,
-                    succeeds);
+            return with().relay(via)
+                    .source(from)
+                    .shared(wal)
+                    .handover(gentle)
+                    .unlessBack(late)
+                    .counted(named)
+                    .build();
         }
 
         /** The same for the successor in a switchover. */
         public Follow asSuccessor() {
-            return new Follow(
-                    epoch,
-                    leader,
-                    leaderAddress,
-                    leaderPort,
-                    leaderReady,
-                    system,
-                    quorum,
-                    relay,
-                    source,
-                    shared,
-                    handover,
-                    unlessBack,
-                    counted,
-                    history,
-                    Optional.of(true));
-        }
-
-        /** The same with what the journal says of the cluster's WAL. */
-        public Follow keeping(Optional<RecordedHistory> recorded) {
-            return new Follow(
-                    epoch,
-                    leader,
-                    leaderAddress,
-                    leaderPort,
-                    leaderReady,
-                    system,
-                    quorum,
-                    relay,
-                    source,
-                    shared,
-                    handover,
-                    unlessBack,
-                    counted,
-                    recorded,
-                    succeeds);
+            return withSucceeds(Optional.of(true));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.internal.condition.OlderSentences;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ServerVersion;
@@ -27,6 +28,7 @@ import java.util.TreeMap;
  * @param installed the version that it would run after a restart; absent in reports of earlier releases
  * @param overridden the parameters that ALTER SYSTEM has set; present with {@code altered}, except in reports of earlier releases
  */
+@Withers
 public record ParameterReport(
         Optional<String> declared,
         SortedMap<String, String> pending,
@@ -39,7 +41,8 @@ public record ParameterReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SlotReport> slots,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TlsReport> tls,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerVersion> installed,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> overridden) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> overridden)
+        implements ParameterReportBuilder.With {
 
     /** Without the names of the overridden parameters. */
     public ParameterReport(
@@ -134,53 +137,17 @@ public record ParameterReport(
 
     /** The same with these slots. */
     public ParameterReport with(SlotReport others) {
-        return new ParameterReport(
-                declared,
-                pending,
-                held,
-                refused,
-                substitute,
-                missing,
-                contents,
-                altered,
-                Optional.of(others).filter(some -> !some.equals(SlotReport.NONE)),
-                tls,
-                installed,
-                overridden);
+        return withSlots(Optional.of(others).filter(some -> !some.equals(SlotReport.NONE)));
     }
 
     /** The same with this TLS configuration. */
     public ParameterReport with(TlsReport loaded) {
-        return new ParameterReport(
-                declared,
-                pending,
-                held,
-                refused,
-                substitute,
-                missing,
-                contents,
-                altered,
-                slots,
-                Optional.of(loaded).filter(some -> !some.equals(TlsReport.NONE)),
-                installed,
-                overridden);
+        return withTls(Optional.of(loaded).filter(some -> !some.equals(TlsReport.NONE)));
     }
 
     /** The same with this installed version. */
     public ParameterReport with(ServerVersion version) {
-        return new ParameterReport(
-                declared,
-                pending,
-                held,
-                refused,
-                substitute,
-                missing,
-                contents,
-                altered,
-                slots,
-                tls,
-                Optional.of(version),
-                overridden);
+        return withInstalled(Optional.of(version));
     }
 
     /** Whether the server has read what {@code settings} declare. */

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.evidence.QuarantinedWal;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param replay on a standby that runs, what else there is to say of it
  * @param quarantined on a standby that runs, the WAL that it last put into quarantine, for a day
  */
+@Withers
 public record PostgresReport(
         ServerState state,
         Optional<ServerRole> role,
@@ -37,7 +39,8 @@ public record PostgresReport(
         Supplies supplies,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ParameterReport> parameters,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Replay> replay,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuarantinedWal> quarantined) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuarantinedWal> quarantined)
+        implements PostgresReportBuilder.With {
 
     /** The {@link #crashCause} where the postmaster may have been killed. An apply worker then stops waiting for standbys, and goes on. */
     public static final String SUBSCRIPTIONS_AHEAD = "its subscriptions may have confirmed rows that no standby has";
@@ -82,21 +85,7 @@ public record PostgresReport(
 
     /** The same with the WAL that was last put into quarantine. */
     public PostgresReport with(QuarantinedWal recorded) {
-        return new PostgresReport(
-                state,
-                role,
-                system,
-                timeline,
-                position,
-                replayed,
-                upstream,
-                standbys,
-                version,
-                failure,
-                supplies,
-                parameters,
-                replay,
-                Optional.of(recorded));
+        return withQuarantined(Optional.of(recorded));
     }
 
     /** One that says nothing of its supplies and its parameters. */
@@ -128,60 +117,13 @@ public record PostgresReport(
     }
 
     /** The same with these. */
-    public PostgresReport with(Supplies others) {
-        return new PostgresReport(
-                state,
-                role,
-                system,
-                timeline,
-                position,
-                replayed,
-                upstream,
-                standbys,
-                version,
-                failure,
-                others,
-                parameters,
-                replay,
-                quarantined);
-    }
-
-    /** The same with these. */
     public PostgresReport with(ParameterReport others) {
-        return new PostgresReport(
-                state,
-                role,
-                system,
-                timeline,
-                position,
-                replayed,
-                upstream,
-                standbys,
-                version,
-                failure,
-                supplies,
-                Optional.of(others),
-                replay,
-                quarantined);
+        return withParameters(Optional.of(others));
     }
 
     /** The same of a standby that replays like that. */
     public PostgresReport with(Replay other) {
-        return new PostgresReport(
-                state,
-                role,
-                system,
-                timeline,
-                position,
-                replayed,
-                upstream,
-                standbys,
-                version,
-                failure,
-                supplies,
-                parameters,
-                Optional.of(other),
-                quarantined);
+        return withReplay(Optional.of(other));
     }
 
     /** Nothing is known, or there is no data directory. */
@@ -201,30 +143,12 @@ public record PostgresReport(
 
     /** The same of a server of which it is not known where its WAL ends. */
     public PostgresReport withoutPosition() {
-        return positioned(Optional.empty());
+        return withPosition(Optional.empty());
     }
 
     /** The same with WAL up to {@code end}. */
     public PostgresReport at(Lsn end) {
-        return positioned(Optional.of(end));
-    }
-
-    private PostgresReport positioned(Optional<Lsn> end) {
-        return new PostgresReport(
-                state,
-                role,
-                system,
-                timeline,
-                end,
-                replayed,
-                upstream,
-                standbys,
-                version,
-                failure,
-                supplies,
-                parameters,
-                replay,
-                quarantined);
+        return withPosition(Optional.of(end));
     }
 
     /** Users' replication slots, as far as it tells. */
@@ -245,21 +169,7 @@ public record PostgresReport(
 
     /** The same with PostgreSQL's own error. */
     public PostgresReport quoting(String error) {
-        return new PostgresReport(
-                state,
-                role,
-                system,
-                timeline,
-                position,
-                replayed,
-                upstream,
-                standbys,
-                version,
-                Optional.of(error),
-                supplies,
-                parameters,
-                replay,
-                quarantined);
+        return withFailure(Optional.of(error));
     }
 
     /** The same of a server that has failed, and says nothing any more. */

@@ -118,7 +118,7 @@ final class Evolution {
                         .build();
             case InstanceRedeclared e ->
                 state.but()
-                        .with(e.instance().id(), instance -> instance.redeclared(e.instance()))
+                        .with(e.instance().id(), instance -> instance.withSpec(e.instance()))
                         .build();
             case BootstrapStarted e ->
                 begin(state, new LeadershipChange.Bootstrap(e.operation(), e.epoch(), e.leader(), e.at()));
@@ -127,7 +127,7 @@ final class Evolution {
             case InstanceJoined e -> become(IntegrityEvolution.on(state, e), e.instance(), Membership.JOINED, e.at());
             case InstanceHealthChanged e ->
                 state.but()
-                        .with(e.instance(), instance -> instance.suffer(e.ailment()))
+                        .with(e.instance(), instance -> instance.withAilment(e.ailment()))
                         .build();
             case InstanceRebuildStarted e ->
                 state.but()
@@ -439,15 +439,7 @@ final class Evolution {
         var leader = state.leader().orElseThrow();
         return e.timeline().compareTo(leader.timeline()) <= 0
                 ? state
-                : state.but()
-                        .leader(new Leadership(
-                                leader.instance(),
-                                leader.epoch(),
-                                e.timeline(),
-                                leader.since(),
-                                leader.begins(),
-                                leader.unfinished()))
-                        .build();
+                : state.but().leader(leader.withTimeline(e.timeline())).build();
     }
 
     private static ClusterState finish(ClusterState state) {

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.cluster;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.IntegrityState;
 import io.matriarch.protocol.internal.clock.OnClockCorrection;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param integrity its jobs, drills and damaged pages; absent if there are none
  * @param lastDiskStep the time of its last {@link DiskStep} that is in the journal
  */
+@Withers
 public record InstanceState(
         InstanceSpec spec,
         Membership membership,
@@ -32,7 +34,8 @@ public record InstanceState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) @OnClockCorrection(OnClockCorrection.Rule.STAYS)
         Optional<Instant> lastDiskStep,
 
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HostState> host) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HostState> host)
+        implements InstanceStateBuilder.With {
 
     /** Without anything known of its host. */
     public InstanceState(
@@ -61,38 +64,24 @@ public record InstanceState(
         return spec.id();
     }
 
-    InstanceState redeclared(InstanceSpec next) {
-        return new InstanceState(next, membership, since, ailment, task, lastRebuild, integrity, lastDiskStep, host);
-    }
-
     public InstanceState become(Membership next, Instant at) {
-        return next == membership
-                ? this
-                : new InstanceState(spec, next, at, ailment, task, lastRebuild, integrity, lastDiskStep, host);
-    }
-
-    public InstanceState suffer(Optional<String> from) {
-        return new InstanceState(spec, membership, since, from, task, lastRebuild, integrity, lastDiskStep, host);
+        return next == membership ? this : with().membership(next).since(at).build();
     }
 
     public InstanceState begin(InstanceTask next) {
-        return new InstanceState(
-                spec, membership, since, ailment, Optional.of(next), lastRebuild, integrity, lastDiskStep, host);
+        return withTask(Optional.of(next));
     }
 
     public InstanceState finishTask() {
-        return new InstanceState(
-                spec, membership, since, ailment, Optional.empty(), lastRebuild, integrity, lastDiskStep, host);
+        return withTask(Optional.empty());
     }
 
     InstanceState recordedRebuild(String id) {
-        return new InstanceState(
-                spec, membership, since, ailment, task, Optional.of(id), integrity, lastDiskStep, host);
+        return withLastRebuild(Optional.of(id));
     }
 
     InstanceState recorded(DiskStep step) {
-        return new InstanceState(
-                spec, membership, since, ailment, task, lastRebuild, integrity, Optional.of(step.at()), host);
+        return withLastDiskStep(Optional.of(step.at()));
     }
 
     public IntegrityState integrityOrNone() {
@@ -100,16 +89,7 @@ public record InstanceState(
     }
 
     InstanceState with(IntegrityState next) {
-        return new InstanceState(
-                spec,
-                membership,
-                since,
-                ailment,
-                task,
-                lastRebuild,
-                Optional.of(next).filter(_ -> !next.equals(IntegrityState.NONE)),
-                lastDiskStep,
-                host);
+        return withIntegrity(Optional.of(next).filter(_ -> !next.equals(IntegrityState.NONE)));
     }
 
     public HostState hostOrNone() {
@@ -117,15 +97,6 @@ public record InstanceState(
     }
 
     public InstanceState with(HostState next) {
-        return new InstanceState(
-                spec,
-                membership,
-                since,
-                ailment,
-                task,
-                lastRebuild,
-                integrity,
-                lastDiskStep,
-                Optional.of(next).filter(_ -> !next.equals(HostState.NONE)));
+        return withHost(Optional.of(next).filter(_ -> !next.equals(HostState.NONE)));
     }
 }

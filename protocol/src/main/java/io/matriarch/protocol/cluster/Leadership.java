@@ -1,6 +1,7 @@
 package io.matriarch.protocol.cluster;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -15,20 +16,18 @@ import java.util.Optional;
  *     knows
  * @param unfinished the failover that promoted it, until a write has been acknowledged
  */
+@Withers
 public record Leadership(
         InstanceId instance,
         Epoch epoch,
         Timeline timeline,
         Instant since,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Lsn> begins,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<LeadershipChange> unfinished) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<LeadershipChange> unfinished)
+        implements LeadershipBuilder.With {
 
     /** Whose failover, if there was one, is complete. */
     public Leadership(InstanceId instance, Epoch epoch, Timeline timeline, Instant since, Optional<Lsn> begins) {
         this(instance, epoch, timeline, since, begins, Optional.empty());
-    }
-
-    Leadership withUnfinished(Optional<LeadershipChange> failover) {
-        return new Leadership(instance, epoch, timeline, since, begins, failover);
     }
 }

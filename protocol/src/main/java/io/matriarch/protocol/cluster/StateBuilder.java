@@ -183,8 +183,7 @@ final class StateBuilder {
     }
 
     StateBuilder leadsOn(Optional<Timeline> timeline) {
-        leader = leader.map(l -> new Leadership(
-                l.instance(), l.epoch(), timeline.orElse(l.timeline()), l.since(), l.begins(), l.unfinished()));
+        leader = leader.map(l -> l.withTimeline(timeline.orElse(l.timeline())));
         return this;
     }
 

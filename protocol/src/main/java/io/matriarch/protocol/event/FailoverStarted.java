@@ -1,6 +1,7 @@
 package io.matriarch.protocol.event;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.evidence.CandidateVerdict;
@@ -27,6 +28,7 @@ import java.util.Optional;
  *     said so again, the choice was made by what is over
  * @param possibleLoss absent for a restore, in a standby cluster, and where a primary is only confirmed in a new epoch
  */
+@Withers
 public record FailoverStarted(
         OperationId operation,
         Epoch epoch,
@@ -45,7 +47,7 @@ public record FailoverStarted(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PossibleLoss> possibleLoss,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DecisionInputs> inputs,
         Instant at)
-        implements ClusterEvent, PolicyDecision {
+        implements ClusterEvent, PolicyDecision, FailoverStartedBuilder.With {
 
     public FailoverStarted {
         evidence = List.copyOf(evidence);
@@ -92,24 +94,7 @@ public record FailoverStarted(
 
     @Override
     public FailoverStarted decidedOn(DecisionInputs recorded) {
-        return new FailoverStarted(
-                operation,
-                epoch,
-                from,
-                to,
-                reason,
-                failedAt,
-                suspectedAt,
-                evidence,
-                candidates,
-                standbys,
-                revokedAt,
-                restored,
-                shared,
-                affirmedAt,
-                possibleLoss,
-                Optional.of(recorded),
-                at);
+        return withInputs(Optional.of(recorded));
     }
 
     @Override
@@ -171,24 +156,7 @@ public record FailoverStarted(
 
     /** The same with a statement of the possible loss. */
     public FailoverStarted losing(PossibleLoss loss) {
-        return new FailoverStarted(
-                operation,
-                epoch,
-                from,
-                to,
-                reason,
-                failedAt,
-                suspectedAt,
-                evidence,
-                candidates,
-                standbys,
-                revokedAt,
-                restored,
-                shared,
-                affirmedAt,
-                Optional.of(loss),
-                inputs,
-                at);
+        return withPossibleLoss(Optional.of(loss));
     }
 
     /** The same of a leader that has so much of the old one's WAL. */
@@ -203,46 +171,14 @@ public record FailoverStarted(
 
     /** The same where no operator has asked for it, and why it is done. */
     public FailoverStarted because(String why) {
-        return new FailoverStarted(
-                operation,
-                epoch,
-                from,
-                to,
-                why,
-                failedAt,
-                suspectedAt,
-                evidence.stream()
+        return with().reason(why)
+                .evidence(evidence.stream()
                         .filter(fact -> !(fact instanceof Evidence.OrderedByOperator))
-                        .toList(),
-                candidates,
-                standbys,
-                revokedAt,
-                restored,
-                shared,
-                affirmedAt,
-                possibleLoss,
-                inputs,
-                at);
+                        .toList())
+                .build();
     }
 
     private FailoverStarted with(Optional<SharedWal> wal, Optional<Long> revision) {
-        return new FailoverStarted(
-                operation,
-                epoch,
-                from,
-                to,
-                reason,
-                failedAt,
-                suspectedAt,
-                evidence,
-                candidates,
-                standbys,
-                revokedAt,
-                restored,
-                wal,
-                revision,
-                possibleLoss,
-                inputs,
-                at);
+        return with().shared(wal).affirmedAt(revision).build();
     }
 }

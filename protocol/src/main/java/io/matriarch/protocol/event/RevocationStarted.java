@@ -1,6 +1,7 @@
 package io.matriarch.protocol.event;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.evidence.Evidence;
@@ -17,6 +18,7 @@ import java.util.Optional;
  *
  * @param standbys whose acknowledgements the leader may count, as recorded in etcd at revision {@code recordedAt}
  */
+@Withers
 public record RevocationStarted(
         OperationId operation,
         Epoch epoch,
@@ -29,7 +31,7 @@ public record RevocationStarted(
         List<Evidence> evidence,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DecisionInputs> inputs,
         Instant at)
-        implements ClusterEvent, PolicyDecision {
+        implements ClusterEvent, PolicyDecision, RevocationStartedBuilder.With {
 
     public RevocationStarted {
         evidence = List.copyOf(evidence);
@@ -68,18 +70,7 @@ public record RevocationStarted(
 
     @Override
     public RevocationStarted decidedOn(DecisionInputs recorded) {
-        return new RevocationStarted(
-                operation,
-                epoch,
-                from,
-                standbys,
-                recordedAt,
-                reason,
-                failedAt,
-                suspectedAt,
-                evidence,
-                Optional.of(recorded),
-                at);
+        return withInputs(Optional.of(recorded));
     }
 
     @Override

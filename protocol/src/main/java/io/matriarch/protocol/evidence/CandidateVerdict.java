@@ -1,5 +1,6 @@
 package io.matriarch.protocol.evidence;
 
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
@@ -12,13 +13,15 @@ import java.util.Optional;
  * @param received the end of the WAL it has, when known
  * @param lagBytes how far that is behind the most that the old leader is known to have had, when known
  */
+@Withers
 public record CandidateVerdict(
         InstanceId instance,
         Verdict verdict,
         String reason,
         Optional<Lsn> received,
         Optional<Timeline> timeline,
-        Optional<Long> lagBytes) {
+        Optional<Long> lagBytes)
+        implements CandidateVerdictBuilder.With {
 
     /** The verdicts. */
     public enum Verdict {

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.evidence;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.LeadershipChange;
@@ -31,6 +32,7 @@ import java.util.Optional;
  * @param majorUpgrade recorded only with {@code change}, while it keeps a member stopped
  * @param failoverDelay {@code pg_failover_delay}, unless it is 0
  */
+@Withers
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record DecisionInputs(
         Duration rto,
@@ -50,7 +52,8 @@ public record DecisionInputs(
         Optional<Integer> syncNodeCount,
         Optional<GivenUp> givenUp,
         Optional<MajorUpgrade> majorUpgrade,
-        Optional<Duration> failoverDelay) {
+        Optional<Duration> failoverDelay)
+        implements DecisionInputsBuilder.With {
 
     public DecisionInputs {
         instances = List.copyOf(instances);

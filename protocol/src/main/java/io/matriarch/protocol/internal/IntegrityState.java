@@ -1,6 +1,7 @@
 package io.matriarch.protocol.internal;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.internal.clock.OnClockCorrection;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * @param outdatedSystem of its data, if a restore has replaced that system and the instance has not rejoined since
  * @param switchoverAt when it last began to hand over with damaged pages or a closed port
  */
+@Withers
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record IntegrityState(
         List<RunningJob> jobs,
@@ -27,7 +29,8 @@ public record IntegrityState(
         Optional<Finding> pageDamage,
         List<Finding> gaps,
         Optional<SystemIdentifier> outdatedSystem,
-        Optional<Instant> switchoverAt) {
+        Optional<Instant> switchoverAt)
+        implements IntegrityStateBuilder.With {
 
     public static final IntegrityState NONE = new IntegrityState(
             List.of(),
@@ -78,41 +81,17 @@ public record IntegrityState(
                 jobs.stream().filter(running -> !running.job().id().equals(id)).toList());
     }
 
-    private IntegrityState withJobs(List<RunningJob> others) {
-        return new IntegrityState(others, lastDrill, lastPassedDrill, pageDamage, gaps, outdatedSystem, switchoverAt);
-    }
-
     public IntegrityState drilled(DrillRecord drill) {
-        return new IntegrityState(
-                jobs,
-                Optional.of(drill),
-                drill.result().passed() ? Optional.of(drill) : lastPassedDrill,
-                pageDamage,
-                gaps,
-                outdatedSystem,
-                switchoverAt);
-    }
-
-    public IntegrityState withPageDamage(Optional<Finding> damage) {
-        return new IntegrityState(jobs, lastDrill, lastPassedDrill, damage, gaps, outdatedSystem, switchoverAt);
+        return with().lastDrill(Optional.of(drill))
+                .lastPassedDrill(drill.result().passed() ? Optional.of(drill) : lastPassedDrill)
+                .build();
     }
 
     public IntegrityState withGap(Finding gap) {
-        return new IntegrityState(
-                jobs,
-                lastDrill,
-                lastPassedDrill,
-                pageDamage,
-                Stream.concat(gaps.stream(), Stream.of(gap)).toList(),
-                outdatedSystem,
-                switchoverAt);
-    }
-
-    public IntegrityState withOutdatedSystem(Optional<SystemIdentifier> system) {
-        return new IntegrityState(jobs, lastDrill, lastPassedDrill, pageDamage, gaps, system, switchoverAt);
+        return withGaps(Stream.concat(gaps.stream(), Stream.of(gap)).toList());
     }
 
     public IntegrityState withSwitchoverAt(Instant at) {
-        return new IntegrityState(jobs, lastDrill, lastPassedDrill, pageDamage, gaps, outdatedSystem, Optional.of(at));
+        return withSwitchoverAt(Optional.of(at));
     }
 }

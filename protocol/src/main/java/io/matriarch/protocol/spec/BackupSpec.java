@@ -3,6 +3,7 @@ package io.matriarch.protocol.spec;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.Require;
+import io.matriarch.protocol.Withers;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param first whether the first is taken by itself, as it is when absent
  * @param more absent when all of them have their defaults
  */
+@Withers
 public record BackupSpec(
         Optional<String> directory,
         int retainedFull,
@@ -28,7 +30,8 @@ public record BackupSpec(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BundleSpec> bundles,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> cipherRevision,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> first,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BackupOptions> more) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BackupOptions> more)
+        implements BackupSpecBuilder.With {
 
     /** In the directory of each instance, two full backups. */
     public static final BackupSpec LOCAL = new BackupSpec(Optional.empty(), 2, false);
@@ -66,41 +69,14 @@ public record BackupSpec(
 
     /** The same in a bucket. */
     public BackupSpec in(S3Spec bucket) {
-        return new BackupSpec(
-                directory,
-                retainedFull,
-                retainedByDays,
-                schedule,
-                Optional.of(bucket),
-                bundles,
-                cipherRevision,
-                first,
-                more);
-    }
-
-    /** The same, taken by itself at these times. */
-    public BackupSpec at(Optional<BackupSchedule> times) {
-        return new BackupSpec(directory, retainedFull, retainedByDays, times, s3, bundles, cipherRevision, first, more);
-    }
-
-    /** The same, with or without a first one that is taken by itself. */
-    public BackupSpec withFirst(Optional<Boolean> other) {
-        return new BackupSpec(
-                directory, retainedFull, retainedByDays, schedule, s3, bundles, cipherRevision, other, more);
+        return withS3(Optional.of(bucket));
     }
 
     /** The same, whose secrets were changed so often; what needs none has no revision. */
     public BackupSpec withRevisions(int ofAccess, int ofCipher) {
-        return new BackupSpec(
-                directory,
-                retainedFull,
-                retainedByDays,
-                schedule,
-                s3.map(bucket -> bucket.withSecretRevision(ofAccess)),
-                bundles,
-                cipherRevision.map(_ -> ofCipher),
-                first,
-                more);
+        return with().s3(s3.map(bucket -> bucket.withSecretRevision(ofAccess)))
+                .cipherRevision(cipherRevision.map(_ -> ofCipher))
+                .build();
     }
 
     /** Whether the first is taken without being asked for. */
@@ -109,16 +85,7 @@ public record BackupSpec(
     }
 
     public BackupSpec with(BackupOptions options) {
-        return new BackupSpec(
-                directory,
-                retainedFull,
-                retainedByDays,
-                schedule,
-                s3,
-                bundles,
-                cipherRevision,
-                first,
-                Optional.of(options));
+        return withMore(Optional.of(options));
     }
 
     public BackupOptions options() {

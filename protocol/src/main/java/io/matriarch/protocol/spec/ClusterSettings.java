@@ -3,6 +3,7 @@ package io.matriarch.protocol.spec;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.Require;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.internal.clock.OnClockCorrection;
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
  * @param safeguard whether {@code remove --delete-data} and the drop of a database or schema are refused ({@code pg_safeguard}); absent when nothing is declared about it
  * @param named the declared values of {@link NamedSetting}s by key; absent when there are none
  */
+@Withers
 @OnClockCorrection(OnClockCorrection.Rule.STAYS)
 public record ClusterSettings(
         Duration rto,
@@ -55,7 +57,8 @@ public record ClusterSettings(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Periphery> periphery,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Interior> interior,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> safeguard,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> named) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> named)
+        implements ClusterSettingsBuilder.With {
 
     public static final Duration DEFAULT_RTO = Duration.ofSeconds(30);
     public static final long DEFAULT_RPO_BYTES = 1_048_576;
@@ -231,200 +234,27 @@ public record ClusterSettings(
 
     /** These settings with other bounds on outage and loss. */
     public ClusterSettings withBounds(Duration otherRto, long otherRpoBytes) {
-        return new ClusterSettings(
-                otherRto,
-                otherRpoBytes,
-                namespace,
-                port,
-                restPort,
-                majorVersion,
-                checksums,
-                encoding,
-                locale,
-                parameters,
-                roles,
-                databases,
-                etcdEndpoints,
-                periphery,
-                interior,
-                safeguard,
-                named);
+        return with().rto(otherRto).rpoBytes(otherRpoBytes).build();
     }
 
     /** These settings after a major upgrade. */
     public ClusterSettings withMajorVersion(int major) {
-        return new ClusterSettings(
-                rto,
-                rpoBytes,
-                namespace,
-                port,
-                restPort,
-                Optional.of(major),
-                checksums,
-                encoding,
-                locale,
-                parameters,
-                roles,
-                databases,
-                etcdEndpoints,
-                periphery,
-                interior,
-                safeguard,
-                named);
-    }
-
-    /** These settings with other parameters of PostgreSQL. */
-    public ClusterSettings withParameters(SortedMap<String, String> others) {
-        return new ClusterSettings(
-                rto,
-                rpoBytes,
-                namespace,
-                port,
-                restPort,
-                majorVersion,
-                checksums,
-                encoding,
-                locale,
-                others,
-                roles,
-                databases,
-                etcdEndpoints,
-                periphery,
-                interior,
-                safeguard,
-                named);
-    }
-
-    /** These settings with other roles. */
-    public ClusterSettings withRoles(List<RoleSpec> others) {
-        return new ClusterSettings(
-                rto,
-                rpoBytes,
-                namespace,
-                port,
-                restPort,
-                majorVersion,
-                checksums,
-                encoding,
-                locale,
-                parameters,
-                others,
-                databases,
-                etcdEndpoints,
-                periphery,
-                interior,
-                safeguard,
-                named);
-    }
-
-    /** These settings with the leases of the cluster kept in another etcd. */
-    public ClusterSettings withEtcdEndpoints(List<String> others) {
-        return new ClusterSettings(
-                rto,
-                rpoBytes,
-                namespace,
-                port,
-                restPort,
-                majorVersion,
-                checksums,
-                encoding,
-                locale,
-                parameters,
-                roles,
-                databases,
-                others,
-                periphery,
-                interior,
-                safeguard,
-                named);
+        return withMajorVersion(Optional.of(major));
     }
 
     /** These settings with something else around PostgreSQL. */
     public ClusterSettings withPeriphery(Periphery other) {
-        return new ClusterSettings(
-                rto,
-                rpoBytes,
-                namespace,
-                port,
-                restPort,
-                majorVersion,
-                checksums,
-                encoding,
-                locale,
-                parameters,
-                roles,
-                databases,
-                etcdEndpoints,
-                Optional.of(other),
-                interior,
-                safeguard,
-                named);
+        return withPeriphery(Optional.of(other));
     }
 
     /** These settings with something else inside the servers. */
     public ClusterSettings withInterior(Interior other) {
-        return new ClusterSettings(
-                rto,
-                rpoBytes,
-                namespace,
-                port,
-                restPort,
-                majorVersion,
-                checksums,
-                encoding,
-                locale,
-                parameters,
-                roles,
-                databases,
-                etcdEndpoints,
-                periphery,
-                Optional.of(other),
-                safeguard,
-                named);
-    }
-
-    /** These settings with the data under guard or not. */
-    public ClusterSettings withSafeguard(Optional<Boolean> other) {
-        return new ClusterSettings(
-                rto,
-                rpoBytes,
-                namespace,
-                port,
-                restPort,
-                majorVersion,
-                checksums,
-                encoding,
-                locale,
-                parameters,
-                roles,
-                databases,
-                etcdEndpoints,
-                periphery,
-                interior,
-                other,
-                named);
+        return withInterior(Optional.of(other));
     }
 
     /** These settings with other values of named settings. */
     public ClusterSettings withNamed(SortedMap<String, String> others) {
-        return new ClusterSettings(
-                rto,
-                rpoBytes,
-                namespace,
-                port,
-                restPort,
-                majorVersion,
-                checksums,
-                encoding,
-                locale,
-                parameters,
-                roles,
-                databases,
-                etcdEndpoints,
-                periphery,
-                interior,
-                safeguard,
-                Optional.of(others));
+        return withNamed(Optional.of(others));
     }
 
     /** The text that is declared for {@code setting}. */
@@ -471,7 +301,7 @@ public record ClusterSettings(
         var dated = withRoles(roles.stream()
                 .map(role -> before.role(role.name())
                         .filter(former -> former.passwordRevision() >= role.passwordRevision())
-                        .map(former -> role.with(details -> details.asDated(former.more(), now)))
+                        .map(former -> role.mapDetails(details -> details.asDated(former.more(), now)))
                         .orElse(role))
                 .toList());
         return interior.isPresent() || !before.inside().runsWorkers()
@@ -482,7 +312,7 @@ public record ClusterSettings(
     /** These settings, where what was not declared before is declared at this moment. */
     public ClusterSettings datedAt(Instant now) {
         var dated = withRoles(roles.stream()
-                .map(role -> role.with(details -> details.datedAt(now)))
+                .map(role -> role.mapDetails(details -> details.datedAt(now)))
                 .toList());
         return interior.map(inside -> dated.withInterior(inside.datedAt(now))).orElse(dated);
     }

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.spec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.RoleName;
 import java.time.Instant;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param tuning absent where the servers are left as PostgreSQL comes
  * @param replicator as whom members stream, where that is not {@link #USUAL_REPLICATOR}
  */
+@Withers
 public record Interior(
         List<DefaultPrivilege> privileges,
         List<Farewell> farewells,
@@ -24,7 +26,8 @@ public record Interior(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Origin> origin,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpstreamSpec> upstream,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TuningSpec> tuning,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RoleName> replicator) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RoleName> replicator)
+        implements InteriorBuilder.With {
 
     /** As whom members stream, clone and rewind where nobody says otherwise. */
     public static final RoleName USUAL_REPLICATOR = new RoleName("replicator");
@@ -53,34 +56,27 @@ public record Interior(
 
     /** The same with members that stream as that role. */
     public Interior streamingAs(RoleName role) {
-        return new Interior(
-                privileges,
-                farewells,
-                access,
-                origin,
-                upstream,
-                tuning,
-                Optional.of(role).filter(other -> !other.equals(USUAL_REPLICATOR)));
+        return withReplicator(Optional.of(role).filter(other -> !other.equals(USUAL_REPLICATOR)));
     }
 
     /** The same in a standby of that server. */
     public Interior from(UpstreamSpec other) {
-        return new Interior(privileges, farewells, access, origin, Optional.of(other), tuning, replicator);
+        return withUpstream(Optional.of(other));
     }
 
     /** The same with that access. */
     public Interior with(AccessSpec other) {
-        return new Interior(privileges, farewells, Optional.of(other), origin, upstream, tuning, replicator);
+        return withAccess(Optional.of(other));
     }
 
     /** The same in servers that are tuned like that. */
     public Interior with(TuningSpec other) {
-        return new Interior(privileges, farewells, access, origin, upstream, Optional.of(other), replicator);
+        return withTuning(Optional.of(other));
     }
 
     /** The same in a cluster that archives, whatever {@code pg_pitr.archive} has said. */
     public Interior archiving() {
-        return new Interior(privileges, farewells, access, origin.map(Origin::archiving), upstream, tuning, replicator);
+        return withOrigin(origin.map(Origin::archiving));
     }
 
     /** False in a cluster from {@code pg_pitr}, until its inventory says {@code workers: true}. */
@@ -88,36 +84,23 @@ public record Interior(
         return origin.map(Origin::runsWorkers).orElse(true);
     }
 
+    /** An inventory can turn archiving and workers on, but an older one must not turn them off again. */
     Interior asDated(Interior before) {
-        return new Interior(
-                privileges,
-                farewells.stream()
+        return with().farewells(farewells.stream()
                         .map(one -> before.farewells.stream()
                                 .filter(one::concerns)
                                 .findFirst()
                                 .orElse(one))
-                        .toList(),
-                access,
-                // An inventory can turn archiving and workers on, but an older one must not turn them off again.
-                before.origin
+                        .toList())
+                .origin(before.origin
                         .map(first -> origin.map(Origin::archives).orElse(true) ? first.archiving() : first)
-                        .map(first -> origin.map(Origin::runsWorkers).orElse(false) ? first.withWorkers(true) : first),
-                upstream,
-                tuning,
-                replicator);
+                        .map(first -> origin.map(Origin::runsWorkers).orElse(false) ? first.withWorkers(true) : first))
+                .build();
     }
 
     Interior datedAt(Instant now) {
-        return new Interior(
-                privileges,
-                farewells.stream()
-                        .map(one ->
-                                one.since().isPresent() ? one : new Farewell(one.kind(), one.name(), Optional.of(now)))
-                        .toList(),
-                access,
-                origin,
-                upstream,
-                tuning,
-                replicator);
+        return withFarewells(farewells.stream()
+                .map(one -> one.since().isPresent() ? one : new Farewell(one.kind(), one.name(), Optional.of(now)))
+                .toList());
     }
 }

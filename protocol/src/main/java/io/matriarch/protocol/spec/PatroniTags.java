@@ -1,6 +1,7 @@
 package io.matriarch.protocol.spec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
  * @param typed which of {@code others} are booleans or numbers; their text is valid JSON
  * @see <a href="https://patroni.readthedocs.io/en/latest/yaml_configuration.html#tags">Patroni, tags</a>
  */
+@Withers
 public record PatroniTags(
         boolean nofailover,
         boolean noloadbalance,
@@ -32,7 +34,8 @@ public record PatroniTags(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<InstanceId> replicatefrom,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> priority,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> others,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedSet<String>> typed) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedSet<String>> typed)
+        implements PatroniTagsBuilder.With {
 
     /** Patroni's. */
     public static final int USUAL_PRIORITY = 1;

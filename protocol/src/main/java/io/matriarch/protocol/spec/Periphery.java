@@ -1,6 +1,7 @@
 package io.matriarch.protocol.spec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.NodeAddress;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param extensions what its hosts have ready for databases, beyond what those are declared to have
  * @param names of other hosts that DNS is to know, where its inventory has any
  */
+@Withers
 public record Periphery(
         List<ServiceSpec> services,
         Optional<BalancerSpec> balancer,
@@ -32,7 +34,8 @@ public record Periphery(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DnsSpec> dns,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ListenSpec> listen,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> extensions,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<HostLine>> names) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<HostLine>> names)
+        implements PeripheryBuilder.With {
 
     /** PostgreSQL alone. */
     public static final Periphery NONE = new Periphery(List.of(), Optional.empty());
@@ -59,23 +62,6 @@ public record Periphery(
                 Optional.empty());
     }
 
-    /** The same with an address that goes with the leader. */
-    public Periphery withVirtualAddress(Optional<VirtualAddressSpec> other) {
-        return new Periphery(services, balancer, other, metrics, backups, pooler, logs, dns, listen, extensions, names);
-    }
-
-    /** The same with backups. */
-    public Periphery withBackups(Optional<BackupSpec> other) {
-        return new Periphery(
-                services, balancer, virtualAddress, metrics, other, pooler, logs, dns, listen, extensions, names);
-    }
-
-    /** The same with a pooler. */
-    public Periphery withPooler(Optional<PoolerSpec> other) {
-        return new Periphery(
-                services, balancer, virtualAddress, metrics, backups, other, logs, dns, listen, extensions, names);
-    }
-
     /** The same with these rules for the pooler, if there is one. */
     public Periphery withAccessToPooler(AccessSpec access) {
         return withPooler(pooler.map(one -> one.withAccess(access)));
@@ -95,24 +81,7 @@ public record Periphery(
 
     /** The same with exporters like these. */
     public Periphery withMetrics(MetricsSpec wanted) {
-        return new Periphery(
-                services,
-                balancer,
-                virtualAddress,
-                Optional.of(wanted),
-                backups,
-                pooler,
-                logs,
-                dns,
-                listen,
-                extensions,
-                names);
-    }
-
-    /** The same with its logs sent there. */
-    public Periphery withLogs(Optional<LogsSpec> wanted) {
-        return new Periphery(
-                services, balancer, virtualAddress, metrics, backups, pooler, wanted, dns, listen, extensions, names);
+        return withMetrics(Optional.of(wanted));
     }
 
     /** Where each node tells of its logs, also while they are sent nowhere. */
@@ -120,30 +89,6 @@ public record Periphery(
         return logs.map(LogsSpec::metricsPort)
                 .or(() -> metrics.flatMap(MetricsSpec::logsPort))
                 .orElse(MetricsSpec.DEFAULT_LOGS_PORT);
-    }
-
-    /** The same with these names in DNS. */
-    public Periphery withDns(Optional<DnsSpec> wanted) {
-        return new Periphery(
-                services, balancer, virtualAddress, metrics, backups, pooler, logs, wanted, listen, extensions, names);
-    }
-
-    /** The same with servers that listen there. */
-    public Periphery withListen(Optional<ListenSpec> wanted) {
-        return new Periphery(
-                services, balancer, virtualAddress, metrics, backups, pooler, logs, dns, wanted, extensions, names);
-    }
-
-    /** The same on hosts that have these extensions ready. */
-    public Periphery withExtensions(Optional<List<String>> wanted) {
-        return new Periphery(
-                services, balancer, virtualAddress, metrics, backups, pooler, logs, dns, listen, wanted, names);
-    }
-
-    /** The same with these names of other hosts. */
-    public Periphery withNames(Optional<List<HostLine>> wanted) {
-        return new Periphery(
-                services, balancer, virtualAddress, metrics, backups, pooler, logs, dns, listen, extensions, wanted);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.matriarch.protocol.spec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
 import java.util.List;
@@ -18,13 +19,15 @@ import java.util.stream.Stream;
  * @param access from where, where that is declared ({@code pgb_hba_rules})
  * @param encryption between clients and it, where that is declared ({@code pgbouncer_sslmode})
  */
+@Withers
 public record PoolerSpec(
         int port,
         PoolMode mode,
         List<PooledDatabase> databases,
         List<PooledUser> users,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AccessSpec> access,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Encryption> encryption) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Encryption> encryption)
+        implements PoolerSpecBuilder.With {
 
     public static final int DEFAULT_PORT = 6432;
 
@@ -40,22 +43,7 @@ public record PoolerSpec(
 
     /** The same with rules about who may come from where. */
     public PoolerSpec withAccess(AccessSpec declared) {
-        return new PoolerSpec(
-                port,
-                mode,
-                databases,
-                users,
-                Optional.of(declared).filter(some -> !some.equals(AccessSpec.NONE)),
-                encryption);
-    }
-
-    /** The same, where clients encrypt like that. */
-    public PoolerSpec encrypted(Optional<Encryption> declared) {
-        return new PoolerSpec(port, mode, databases, users, access, declared);
-    }
-
-    public PoolerSpec withMode(PoolMode other) {
-        return new PoolerSpec(port, other, databases, users, access, encryption);
+        return withAccess(Optional.of(declared).filter(some -> !some.equals(AccessSpec.NONE)));
     }
 
     /** Whether some client keeps its server connection until it disconnects. */
@@ -109,6 +97,7 @@ public record PoolerSpec(
      * @param asker as whom the pooler asks this database for the passwords of roles that are not declared; absent where these may not use
      *     it ({@code pgbouncer_auth_query}, {@code pool_auth_user})
      */
+    @Withers
     public record PooledDatabase(
             DatabaseName name,
             Optional<PoolMode> mode,
@@ -116,7 +105,8 @@ public record PoolerSpec(
             Optional<Integer> least,
             Optional<Integer> reserve,
             Optional<Integer> most,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RoleName> asker) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RoleName> asker)
+            implements PoolerSpecPooledDatabaseBuilder.With {
 
         /** A database with the pooler's defaults. */
         public static PooledDatabase of(DatabaseName name) {
@@ -131,13 +121,9 @@ public record PoolerSpec(
         }
 
         public PooledDatabase sized(int otherSize, int otherReserve) {
-            return new PooledDatabase(
-                    name, mode, Optional.of(otherSize), least, Optional.of(otherReserve), most, asker);
-        }
-
-        /** The same where that role asks, or nobody does. */
-        public PooledDatabase askedBy(Optional<RoleName> other) {
-            return new PooledDatabase(name, mode, size, least, reserve, most, other);
+            return with().size(Optional.of(otherSize))
+                    .reserve(Optional.of(otherReserve))
+                    .build();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.spec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.RoleName;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.function.UnaryOperator;
  * @param memberOf roles granted to it
  * @param details absent where none are declared
  */
+@Withers
 public record RoleSpec(
         RoleName name,
         int passwordRevision,
@@ -28,7 +30,8 @@ public record RoleSpec(
         int connectionLimit,
         List<RoleName> memberOf,
         Optional<String> comment,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RoleDetails> details) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RoleDetails> details)
+        implements RoleSpecBuilder.With {
 
     public RoleSpec {
         memberOf = List.copyOf(memberOf);
@@ -75,57 +78,8 @@ public record RoleSpec(
                 name, passwordRevision, true, false, false, false, true, false, false, -1, List.of(), Optional.empty());
     }
 
-    /** The same under another name. */
-    public RoleSpec named(RoleName other) {
-        return new RoleSpec(
-                other,
-                passwordRevision,
-                login,
-                superuser,
-                createDatabase,
-                createRole,
-                inherit,
-                replication,
-                bypassRowSecurity,
-                connectionLimit,
-                memberOf,
-                comment,
-                details);
-    }
-
-    /** The same role after its password was set to another for the {@code revision}th time. */
-    public RoleSpec withPasswordRevision(int revision) {
-        return new RoleSpec(
-                name,
-                revision,
-                login,
-                superuser,
-                createDatabase,
-                createRole,
-                inherit,
-                replication,
-                bypassRowSecurity,
-                connectionLimit,
-                memberOf,
-                comment,
-                details);
-    }
-
     /** The same role with other details. */
-    RoleSpec with(UnaryOperator<RoleDetails> change) {
-        return new RoleSpec(
-                name,
-                passwordRevision,
-                login,
-                superuser,
-                createDatabase,
-                createRole,
-                inherit,
-                replication,
-                bypassRowSecurity,
-                connectionLimit,
-                memberOf,
-                comment,
-                details.map(change));
+    RoleSpec mapDetails(UnaryOperator<RoleDetails> change) {
+        return withDetails(details.map(change));
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.calibration;
 
+import io.matriarch.protocol.Withers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +31,7 @@ import java.nio.file.Path;
  * @param agentStart of an agent's process until it answers
  * @param journal one insert, committed
  */
+@Withers
 public record Calibration(
         String name,
         Delay network,
@@ -49,7 +51,8 @@ public record Calibration(
         Delay pledge,
         Delay sshConnect,
         Delay agentStart,
-        Delay journal) {
+        Delay journal)
+        implements CalibrationBuilder.With {
 
     private static final String SHIPPED = "shipped.json";
 
@@ -102,25 +105,6 @@ public record Calibration(
 
     /** The same with another network. */
     public Calibration withNetwork(String otherName, Delay otherNetwork) {
-        return new Calibration(
-                otherName,
-                otherNetwork,
-                walFlush,
-                promote,
-                fastShutdown,
-                kill,
-                startClean,
-                crashRecovery,
-                initdb,
-                baseBackup,
-                rewind,
-                walEnd,
-                reconnect,
-                look,
-                etcd,
-                pledge,
-                sshConnect,
-                agentStart,
-                journal);
+        return with().name(otherName).network(otherNetwork).build();
     }
 }

@@ -142,7 +142,7 @@ final class ElectionMutants {
                         "an instance that was fenced once and has rejoined is not fenced again",
                         aLeaderIsFencedComesBackAndFreezesAgain(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        mapArgument("failover.NodeView#attached", "failover.NodeView#<init>", 9, HOOKS + "fencedOnce")),
+                        skipCall("failover.NodeView#attached", "failover.NodeViewBuilder#fencedAt")),
                 mutant(
                         "absent-candidate",
                         "a standby whose agent is unreachable is promoted on its last report",

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.sla;
 
+import io.matriarch.protocol.Withers;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param route from there until a client's write is acknowledged
  * @param excluded why the bound does not apply to it; empty when it does
  */
+@Withers
 public record Outage(
         String cause,
         long beganNanos,
@@ -22,4 +24,5 @@ public record Outage(
         Duration fence,
         Duration promote,
         Duration route,
-        Optional<String> excluded) {}
+        Optional<String> excluded)
+        implements OutageBuilder.With {}

@@ -228,15 +228,7 @@ final class OperationRun {
                                     "O3: one host lost in %s stopped writes for %d s"
                                             .formatted(phase, outage.total().toSeconds())));
         }
-        return new Outage(
-                outage.cause(),
-                outage.beganNanos(),
-                outage.total(),
-                outage.detect(),
-                outage.fence(),
-                outage.promote(),
-                outage.route(),
-                Optional.of(Outages.ONE_HOST_LOST + phase));
+        return outage.withExcluded(Optional.of(Outages.ONE_HOST_LOST + phase));
     }
 
     private boolean hasSurvivingData() {

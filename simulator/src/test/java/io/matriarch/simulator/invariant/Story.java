@@ -380,7 +380,7 @@ public final class Story {
                 epoch,
                 Optional.empty(),
                 server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), position)
-                        .with(Supplies.UNKNOWN.on(full, full)),
+                        .withSupplies(Supplies.UNKNOWN.on(full, full)),
                 Optional.of(new Epoch(epoch)));
     }
 

@@ -22,7 +22,7 @@ class BackupTimesTest {
     private static final Instant LONG_AGO = MIDNIGHT.minus(Duration.ofDays(3));
     private static final ArchiveReport EMPTY = new ArchiveReport(List.of(), Optional.empty(), Optional.empty());
 
-    private static final BackupSpec NIGHTLY = BackupSpec.LOCAL.at(Optional.of(new BackupSchedule(
+    private static final BackupSpec NIGHTLY = BackupSpec.LOCAL.withSchedule(Optional.of(new BackupSchedule(
             List.of(new Entry("0 1 * * *", BackupType.INCR), new Entry("0 1 * * 1", BackupType.FULL)))));
 
     @Test

@@ -64,7 +64,11 @@ public final class HostKeyTrust implements AutoCloseable {
                 .access()
                 .jumpHost()
                 .flatMap(jump -> check(
-                        jump.host(), logins.orchestrator().with(SshAccess.PLAIN), jump.host(), jump.port(), List.of()));
+                        jump.host(),
+                        logins.orchestrator().withAccess(SshAccess.PLAIN),
+                        jump.host(),
+                        jump.port(),
+                        List.of()));
     }
 
     /** Returns why the host is not trusted. */

@@ -117,6 +117,6 @@ public record Installation(MatriarchConfig config, Account account) {
                 .map(jump -> new SshAccess.JumpHost(
                         jump.user(), jump.address().host(), jump.address().port()));
         return SshSettings.of(ssh.user(), ssh.port(), resolve(identity), resolve(ssh.knownHosts()))
-                .with(new SshAccess(ssh.passphrase(), ssh.agentSocket(), jumpHost));
+                .withAccess(new SshAccess(ssh.passphrase(), ssh.agentSocket(), jumpHost));
     }
 }

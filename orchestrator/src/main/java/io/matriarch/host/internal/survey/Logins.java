@@ -80,11 +80,11 @@ public record Logins(SshSettings orchestrator, Options options, Account operator
             keys.add(operator.home().resolve(".ssh/id_ed25519"));
         }
         var all = new ArrayList<SshSettings>();
-        keys.forEach(key -> all.add(asRoot(key).with(new SshAccess(Optional.empty(), agent, jumpHost))));
+        keys.forEach(key -> all.add(asRoot(key).withAccess(new SshAccess(Optional.empty(), agent, jumpHost))));
         if (options.adminKey().isEmpty() && Files.isReadable(orchestrator.identityFile())) {
             var own = orchestrator.access();
             all.add(asRoot(orchestrator.identityFile())
-                    .with(new SshAccess(own.passphrase(), own.agentSocket(), jumpHost)));
+                    .withAccess(new SshAccess(own.passphrase(), own.agentSocket(), jumpHost)));
         }
         return all.stream().distinct().toList();
     }
@@ -97,7 +97,7 @@ public record Logins(SshSettings orchestrator, Options options, Account operator
     Logins trusting(Path knownHosts) {
         return new Logins(
                 SshSettings.of(orchestrator.user(), orchestrator.port(), orchestrator.identityFile(), knownHosts)
-                        .with(orchestrator.access()),
+                        .withAccess(orchestrator.access()),
                 options,
                 operator,
                 acceptedKeys);

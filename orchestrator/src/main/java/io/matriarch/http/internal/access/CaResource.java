@@ -19,9 +19,10 @@ public record CaResource(ApiTls tls) {
     public List<Route> routes() {
         return List.of(Route.get("/v1/ca", this::get)
                 .checkingScope()
-                .as(Contract.of("Get the root certificates that clients need to verify instances and the API.")
-                        .returning(CaBody.class, "The CA.")
-                        .failingWith(Fault.NO_SUCH_RESOURCE)));
+                .withContract(
+                        Contract.of("Get the root certificates that clients need to verify instances and the API.")
+                                .returning(CaBody.class, "The CA.")
+                                .failingWith(Fault.NO_SUCH_RESOURCE)));
     }
 
     private CompletionStage<HttpResponse> get(Call call) {

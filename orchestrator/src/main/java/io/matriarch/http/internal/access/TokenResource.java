@@ -68,17 +68,17 @@ public final class TokenResource {
         return List.of(
                 Route.get("/v1/whoami", call -> whoami(call.allowing(), all.get(), tokenRequired))
                         .checkingScope()
-                        .as(Contract.of("Get the caller's name, role and permitted operations.")
+                        .withContract(Contract.of("Get the caller's name, role and permitted operations.")
                                 .returning(CallerBody.class, "The caller.")
                                 .withoutTimeout()),
                 Route.get("/v1/tokens", this::list)
                         .requiring(ApiRole.ADMIN)
-                        .as(Contract.of("List the named tokens.")
+                        .withContract(Contract.of("List the named tokens.")
                                 .returning(Reply.list(TokenBody.class, "By name, without the tokens themselves."))
                                 .withoutTimeout()),
                 Route.post("/v1/tokens", call -> create(call, tokenRequired))
                         .withSecretResponse()
-                        .as(Contract.of("Create a token.")
+                        .withContract(Contract.of("Create a token.")
                                 .noting(
                                         "Only its hash is stored, so the response cannot be repeated, and `Idempotency-Key` is ignored.")
                                 .reading(
@@ -88,7 +88,7 @@ public final class TokenResource {
                                 .failingWith(Fault.TOKEN_EXISTS)
                                 .withoutTimeout()),
                 Route.delete("/v1/tokens/{token}", this::revoke)
-                        .as(Contract.of("Revoke a token.")
+                        .withContract(Contract.of("Revoke a token.")
                                 .taking(TOKEN)
                                 .returning(TokenBody.class, "Revoked, now or earlier.")));
     }

@@ -41,16 +41,16 @@ public record RestoreResource(RestorePlanning planning) {
         var affected = new AffectedClusters(planning.gateway());
         return List.of(
                 Route.get("/v1/clusters/{name}/recovery", this::recovery)
-                        .as(Contract.of(
+                        .withContract(Contract.of(
                                         "Read the repositories: the ranges of time that can be restored, and every backup.")
                                 .returning(RecoveryBody.class, "Ranges and backups, oldest first.")),
                 Route.post("/v1/clusters/{name}/restore", affected.withStandbys(this::restore))
-                        .as(Contract.command(
+                        .withContract(Contract.command(
                                         "Restore the cluster to a point in time. Recovery runs in a separate data directory while the cluster stays online.")
                                 .reading(
                                         RestoreRequest.class, "{\"to\":\"time\",\"target\":\"2026-01-02T03:04:05Z\"}")),
                 Route.post("/v1/clusters/{name}/restore/plan", affected.withStandbys(this::plan))
-                        .as(Contract.of(
+                        .withContract(Contract.of(
                                         "Show the host, backup and timeline of a restore, what it would discard and its expected time. The primary archives its current WAL segment; nothing else changes.")
                                 .reading(RestoreRequest.class, "{\"to\":\"time\",\"target\":\"2026-01-02T03:04:05Z\"}")
                                 .returning(RestorePlanBody.class, "The plan.")));

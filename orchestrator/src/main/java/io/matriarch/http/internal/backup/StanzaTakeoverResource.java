@@ -33,11 +33,11 @@ public record StanzaTakeoverResource(RestorePlanning planning) {
     public List<Route> routes() {
         return List.of(
                 Route.post("/v1/clusters/{name}/take-over", this::takeOver)
-                        .as(
+                        .withContract(
                                 Contract.command(
                                         "Make the cluster the owner of its backup repositories, and take a full backup. Their former owner stops archiving.")),
                 Route.get("/v1/clusters/{name}/take-over/plan", this::show)
-                        .as(Contract.of(
+                        .withContract(Contract.of(
                                         "Show the age of the newest WAL in each repository, and the backups that would expire after a takeover.")
                                 .returning(StanzaTakeoverPlanBody.class, "The plan.")
                                 .failingWith(NOT_READY)));

@@ -56,21 +56,22 @@ public final class IncidentResource {
     public List<Route> routes() {
         return List.of(
                 Route.get("/v1/clusters/{name}/incidents", this::list)
-                        .as(Contract.of("List the incidents of a cluster.")
+                        .withContract(Contract.of("List the incidents of a cluster.")
                                 .taking(Parameters.SINCE, Parameters.UNTIL, LIMIT)
                                 .returning(Reply.list(
                                         Incident.class, "The incidents that overlap the period, newest first."))
                                 .withoutTimeout()),
                 Route.get("/v1/clusters/{name}/explain", this::explain)
-                        .as(Contract.of("Explain the last incident, or another one.")
+                        .withContract(Contract.of("Explain the last incident, or another one.")
                                 .taking(EVENT, AT, WHAT_IF)
                                 .returning(Explanation.class, "The incident.")
                                 .withoutTimeout()),
                 Route.get("/v1/clusters/{name}/sla", this::sla)
-                        .as(Contract.of("Get the write availability of a cluster, by default of the last 30 days.")
-                                .taking(Parameters.SINCE, Parameters.UNTIL)
-                                .returning(Sla.class, "Availability and incidents.")
-                                .withoutTimeout()));
+                        .withContract(
+                                Contract.of("Get the write availability of a cluster, by default of the last 30 days.")
+                                        .taking(Parameters.SINCE, Parameters.UNTIL)
+                                        .returning(Sla.class, "Availability and incidents.")
+                                        .withoutTimeout()));
     }
 
     private CompletionStage<HttpResponse> list(Call call) {

@@ -40,15 +40,15 @@ public final class RiskResource {
         return List.of(
                 Route.get("/v1/risk", this::fleet)
                         .checkingScope()
-                        .as(Contract.of("Get the risk of all clusters.")
+                        .withContract(Contract.of("Get the risk of all clusters.")
                                 .returning(Reply.list(Risk.class, "One entry for each cluster, by name."))),
                 Route.get("/v1/clusters/{name}/risk", call -> answer(call.allowing(), RiskAssessment::of))
-                        .as(Contract.of("Get what would happen if the primary's host were lost now.")
+                        .withContract(Contract.of("Get what would happen if the primary's host were lost now.")
                                 .returning(Risk.class, "The forecast.")),
                 Route.get(
                                 "/v1/clusters/{name}/preview/switchover",
                                 call -> preview(call.allowing(), new ClusterCommand.Switchover(candidate(call))))
-                        .as(Contract.of("Get what a switchover would do now. Nothing is recorded.")
+                        .withContract(Contract.of("Get what a switchover would do now. Nothing is recorded.")
                                 .taking(Parameters.CANDIDATE)
                                 .returning(Preview.class, "The decision, also if it is a refusal.")),
                 Route.get(
@@ -56,7 +56,7 @@ public final class RiskResource {
                                 call -> preview(
                                         call.allowing(),
                                         new ClusterCommand.Failover(candidate(call), call.flag(FORCE))))
-                        .as(Contract.of("Get what a failover would do now. Nothing is recorded.")
+                        .withContract(Contract.of("Get what a failover would do now. Nothing is recorded.")
                                 .taking(Parameters.CANDIDATE, FORCE)
                                 .returning(Preview.class, "The decision, also if it is a refusal.")));
     }

@@ -96,20 +96,21 @@ public final class HandoverResource {
     public List<Route> routes() {
         return List.of(
                 Route.post("/v1/adopt/inventory", this::describe)
-                        .as(Contract.of(
+                        .withContract(Contract.of(
                                         "Examine running servers over SSH and return an inventory for them. Changes nothing.")
                                 .reading(
                                         SurveyRequest.class,
                                         "{\"hosts\":[\"10.0.1.1\",\"10.0.1.2\"],\"name\":\"pg-old\"}")
                                 .returning(SurveyBody.class, "The inventory.")),
                 new Route(HttpMethods.POST, "/v1/adopt", LARGEST_INVENTORY, this::adopt)
-                        .as(Contract.of("Take over the one cluster of an inventory that is not managed yet, in place.")
+                        .withContract(Contract.of(
+                                        "Take over the one cluster of an inventory that is not managed yet, in place.")
                                 .planned()
                                 .reading(ApplyRequest.class, EXAMPLE)
                                 .returning(Reply.json(200, HandoverBody.class, "Dry run."))
                                 .returning(Reply.json(202, HandoverBody.class, Contract.IN_PROGRESS))),
                 Route.post("/v1/clusters/{name}/release", this::release)
-                        .as(Contract.of(
+                        .withContract(Contract.of(
                                         "Stop managing a cluster and leave PostgreSQL running, or hand it back to Patroni.")
                                 .planned()
                                 .reading(ReleaseRequest.class, "{\"toPatroni\":true}")
@@ -323,15 +324,10 @@ public final class HandoverResource {
             case CommandAnswer.Accepted accepted ->
                 Answers.json(
                         202,
-                        new HandoverBody(
-                                plan.cluster(),
-                                false,
-                                plan.members(),
-                                plan.steps(),
-                                plan.notes(),
-                                Optional.of(AnswerBody.of(accepted, by)),
-                                plan.destroys(),
-                                plan.plans()));
+                        plan.with()
+                                .dryRun(false)
+                                .answer(Optional.of(AnswerBody.of(accepted, by)))
+                                .build());
         });
     }
 

@@ -62,30 +62,31 @@ public record HostResource(
                                 with((_, fleet) ->
                                         fleet.body(Optional.empty(), fleet.visible(), List.of(), Optional.empty())))
                         .checkingScope()
-                        .as(Contract.of("List the hosts, with the progress of their maintenance.")
+                        .withContract(Contract.of("List the hosts, with the progress of their maintenance.")
                                 .returning(HostsBody.class, "The hosts.")),
                 Route.post("/v1/hosts/drain", with(this::drain))
                         .checkingScope()
                         .requiring(ApiRole.OPERATOR)
-                        .as(contract(
+                        .withContract(contract(
                                         "Move the primary, readers and etcd's leadership off a host, and stop its instance.")
                                 .reading(HostRequests.Drain.class, "{\"host\":\"pg-test-2\"}")),
                 Route.post("/v1/hosts/undrain", with(this::undrain))
                         .checkingScope()
                         .requiring(ApiRole.OPERATOR)
-                        .as(contract("Return a drained host to service.")
+                        .withContract(contract("Return a drained host to service.")
                                 .reading(HostRequests.Undrain.class, "{\"host\":\"pg-test-2\"}")),
                 Route.post("/v1/hosts/maintain", with(this::maintain))
                         .checkingScope()
-                        .as(contract("Drain, patch, reboot and return hosts in waves.")
+                        .withContract(contract("Drain, patch, reboot and return hosts in waves.")
                                 .reading(HostRequests.Maintain.class, "{\"cluster\":\"pg-test\",\"reboot\":true}")),
                 Route.post("/v1/hosts/replace", with(this::replace))
                         .checkingScope()
-                        .as(contract("Build a member on a prepared host, then remove the member of the old host.")
-                                .taking(Parameters.FORCE)
-                                .reading(
-                                        HostRequests.Replace.class,
-                                        "{\"host\":\"pg-test-2\",\"address\":\"10.0.0.9\"}")));
+                        .withContract(
+                                contract("Build a member on a prepared host, then remove the member of the old host.")
+                                        .taking(Parameters.FORCE)
+                                        .reading(
+                                                HostRequests.Replace.class,
+                                                "{\"host\":\"pg-test-2\",\"address\":\"10.0.0.9\"}")));
     }
 
     private static Contract contract(String summary) {

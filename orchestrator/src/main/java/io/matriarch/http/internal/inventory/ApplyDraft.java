@@ -8,6 +8,7 @@ import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.inventory.ApplyPlan;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.Inventory;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
@@ -32,6 +33,7 @@ import java.util.stream.Collectors;
  * @param owners which cluster each node belongs to
  * @param warnings that no etcd is declared, or a PostgreSQL is newer than tested
  */
+@Withers
 record ApplyDraft(
         Inventory inventory,
         ApplyPlan plan,
@@ -43,15 +45,11 @@ record ApplyDraft(
         SortedMap<NodeAddress, ClusterName> owners,
         List<ApplyBody.Notice> warnings,
         EtcdPlan etcd,
-        SortedMap<ClusterName, RepositoryCheck.Verdict> repositories) {
+        SortedMap<ClusterName, RepositoryCheck.Verdict> repositories)
+        implements ApplyDraftBuilder.With {
 
     /** The kind of a step that only tells of something. */
     private static final String DRIFT = "drift";
-
-    ApplyDraft with(SortedMap<ClusterName, RepositoryCheck.Verdict> verdicts) {
-        return new ApplyDraft(
-                inventory, plan, decided, planned, passwords, unheeded, drifts, owners, warnings, etcd, verdicts);
-    }
 
     private List<ApplyBody.Notice> notices() {
         var notices = new ArrayList<>(warnings);

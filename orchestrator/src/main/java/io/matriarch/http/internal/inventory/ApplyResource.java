@@ -76,7 +76,7 @@ public final class ApplyResource {
     public List<Route> routes() {
         return List.of(new Route(HttpMethods.POST, "/v1/apply", LARGEST_BODY, this::apply)
                 .checkingScope()
-                .as(Contract.of("Create or update clusters from an inventory.")
+                .withContract(Contract.of("Create or update clusters from an inventory.")
                         .planned()
                         .taking(MOVE_ETCD)
                         .reading(ApplyRequest.class, EXAMPLE, "At most 8 MiB of UTF-8.")

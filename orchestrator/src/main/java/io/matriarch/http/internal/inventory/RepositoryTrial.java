@@ -47,7 +47,7 @@ record RepositoryTrial(RepositoryProbes probes, Inventory declared, Map<ClusterN
             if (!errors.isEmpty()) {
                 throw InventoryRequests.refused(errors);
             }
-            return draft.with(verdicts);
+            return draft.withRepositories(verdicts);
         });
     }
 

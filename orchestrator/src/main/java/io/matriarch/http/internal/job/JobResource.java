@@ -46,27 +46,29 @@ public record JobResource(RestorePlanning planning) {
         return List.of(
                 Route.post("/v1/clusters/{name}/checks", this::check)
                         .requiring(ApiRole.OPERATOR)
-                        .as(Contract.command("Check tables, indexes and page checksums of one instance or of all.")
-                                .reading(JobRequests.Check.class, "{\"instance\":\"pg-test-2\"}")),
+                        .withContract(
+                                Contract.command("Check tables, indexes and page checksums of one instance or of all.")
+                                        .reading(JobRequests.Check.class, "{\"instance\":\"pg-test-2\"}")),
                 Route.post("/v1/clusters/{name}/drills", this::drill)
                         .requiring(ApiRole.OPERATOR)
-                        .as(Contract.command("Restore a copy from the repository, check it and delete it.")
+                        .withContract(Contract.command("Restore a copy from the repository, check it and delete it.")
                                 .reading(JobRequests.Drill.class, "{\"backup\":\"oldest\"}")),
                 Route.get("/v1/branches", this::allBranches)
                         .checkingScope()
-                        .as(Contract.of("List the branches of all clusters.")
+                        .withContract(Contract.of("List the branches of all clusters.")
                                 .returning(Reply.list(BranchBody.class, "The branches."))),
                 Route.get(
                                 "/v1/clusters/{name}/branches",
                                 call -> planning.context(call.allowing().cluster())
                                         .thenApply(context -> Answers.json(200, BranchBody.all(context))))
-                        .as(Contract.of("List the branches of a cluster.")
+                        .withContract(Contract.of("List the branches of a cluster.")
                                 .returning(Reply.list(BranchBody.class, "The branches."))),
                 Route.post("/v1/clusters/{name}/branches", this::branch)
-                        .as(Contract.command("Restore a copy and keep it running on a port of its own.")
+                        .withContract(Contract.command("Restore a copy and keep it running on a port of its own.")
                                 .reading(JobRequests.Branch.class, "{\"ttlSeconds\":3600}")),
                 Route.delete("/v1/clusters/{name}/branches/{id}", this::drop)
-                        .as(Contract.command("Stop a branch and delete it.").taking(BRANCH)));
+                        .withContract(
+                                Contract.command("Stop a branch and delete it.").taking(BRANCH)));
     }
 
     private CompletionStage<HttpResponse> check(Call call) {

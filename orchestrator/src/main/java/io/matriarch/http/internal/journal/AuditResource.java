@@ -41,12 +41,13 @@ public final class AuditResource {
     public List<Route> routes() {
         return List.of(
                 Route.get("/v1/clusters/{name}/state", this::state)
-                        .as(Contract.of("Replay the journal and get the cluster state at a given event or time.")
-                                .taking(AT)
-                                .returning(StateBody.class, "The replayed state.")
-                                .withoutTimeout()),
+                        .withContract(
+                                Contract.of("Replay the journal and get the cluster state at a given event or time.")
+                                        .taking(AT)
+                                        .returning(StateBody.class, "The replayed state.")
+                                        .withoutTimeout()),
                 Route.get("/v1/clusters/{name}/verify", this::verify)
-                        .as(Contract.of("Compare the live state with the replayed state.")
+                        .withContract(Contract.of("Compare the live state with the replayed state.")
                                 .returning(
                                         VerificationBody.class,
                                         "The result of comparing both states at the same sequence number.")));

@@ -50,14 +50,14 @@ public final class JournalResource {
         return List.of(
                 Route.get("/v1/journal/backup", this::backup)
                         .requiring(ApiRole.ADMIN)
-                        .as(Contract.of(
+                        .withContract(Contract.of(
                                         "Download a consistent backup of the journal database. It holds the clusters' passwords, encrypted if the journal has a key file.")
                                 .returning(
                                         Reply.file(
                                                 "The file that `matriarch journal restore` reads. If the backup fails, the connection is closed before the body ends."))
                                 .withoutTimeout()),
                 Route.get("/v1/audit/export", this::export)
-                        .as(Contract.of("Download the audit log.")
+                        .withContract(Contract.of("Download the audit log.")
                                 .noting(
                                         "Hash-chained JSON Lines; the hash of the last line is the head. If the export fails, the connection is closed before the body ends.")
                                 .taking(READ_ONLY)

@@ -36,10 +36,10 @@ public final class ClusterResource {
         return List.of(
                 Route.get("/v1/clusters", this::list)
                         .checkingScope()
-                        .as(Contract.of("List clusters.")
+                        .withContract(Contract.of("List clusters.")
                                 .returning(Reply.list(ClusterBody.class, "The clusters, ordered by name."))),
                 Route.get("/v1/clusters/{name}", this::show)
-                        .as(Contract.of("Get a cluster.")
+                        .withContract(Contract.of("Get a cluster.")
                                 .taking(IF_NONE_MATCH)
                                 .returning(Reply.json(200, ClusterBody.class, "The current state.")
                                         .withHeaders(ETAG))
@@ -47,11 +47,11 @@ public final class ClusterResource {
                                         304,
                                         "No new events; the observed state of instances may still have changed."))),
                 Route.get("/v1/clusters/{name}/services", this::services)
-                        .as(Contract.of("List the services of a cluster and the instances they route to.")
+                        .withContract(Contract.of("List the services of a cluster and the instances they route to.")
                                 .returning(
                                         Reply.list(ServiceBody.class, "The services, in the order of the inventory."))),
                 Route.get("/v1/clusters/{name}/backups", this::backups)
-                        .as(Contract.of("List the backups that the agents report.")
+                        .withContract(Contract.of("List the backups that the agents report.")
                                 .returning(Reply.list(BackupBody.class, "The backups, oldest first."))));
     }
 

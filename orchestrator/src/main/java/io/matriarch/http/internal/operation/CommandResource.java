@@ -49,41 +49,44 @@ public final class CommandResource {
     public List<Route> routes(Placements placements) {
         return List.of(
                 ofOperators("/v1/clusters/{name}/switchover", carryOut(CommandResource::switchover))
-                        .as(Contract.command("Switch the primary role to a replica. Requires a healthy primary.")
-                                .taking(Parameters.NO_TERMINATE)
-                                .reading(SwitchoverRequest.class, "{\"candidate\":\"pg-test-2\"}")),
+                        .withContract(
+                                Contract.command("Switch the primary role to a replica. Requires a healthy primary.")
+                                        .taking(Parameters.NO_TERMINATE)
+                                        .reading(SwitchoverRequest.class, "{\"candidate\":\"pg-test-2\"}")),
                 ofOperators("/v1/clusters/{name}/failover", carryOut(CommandResource::failover))
-                        .as(Contract.command("Promote a replica when the primary is unavailable.")
+                        .withContract(Contract.command("Promote a replica when the primary is unavailable.")
                                 .reading(FailoverRequest.class, "{\"candidate\":\"pg-test-2\",\"force\":false}")),
                 ofOperators("/v1/clusters/{name}/pause", carryOut(CommandResource::pause))
-                        .as(Contract.command("Suspend automatic failover.").reading(PauseRequest.class, "{}")),
+                        .withContract(
+                                Contract.command("Suspend automatic failover.").reading(PauseRequest.class, "{}")),
                 ofOperators("/v1/clusters/{name}/resume", carryOut(call -> bare(call, new ClusterCommand.Resume())))
-                        .as(Contract.command("Resume automatic failover.")),
+                        .withContract(Contract.command("Resume automatic failover.")),
                 ofOperators("/v1/clusters/{name}/backups", carryOut(CommandResource::backup))
-                        .as(Contract.command("Take a backup of the primary.")
+                        .withContract(Contract.command("Take a backup of the primary.")
                                 .reading(BackupRequest.class, "{\"type\":\"full\"}")),
                 Route.post("/v1/clusters/{name}/instances", call -> place(call, placements))
-                        .as(Contract.command("Add an instance.")
+                        .withContract(Contract.command("Add an instance.")
                                 .reading(
                                         AddInstanceRequest.class,
                                         "{\"seq\":3,\"address\":\"10.0.0.3\",\"role\":\"replica\"}")),
                 ofOperators(
                                 "/v1/clusters/{name}/instances/{id}/restart",
                                 carryOut(call -> bare(call, new ClusterCommand.Restart(call.instance()))))
-                        .as(Contract.command("Restart PostgreSQL on an instance, keeping its role.")
+                        .withContract(Contract.command("Restart PostgreSQL on an instance, keeping its role.")
                                 .taking(Parameters.NO_TERMINATE)),
                 ofOperators(
                                 "/v1/clusters/{name}/instances/{id}/reinit",
                                 carryOut(call -> bare(call, new ClusterCommand.Reinit(call.instance()))))
-                        .as(Contract.command("Reinitialize a replica from a new base backup of the primary.")
+                        .withContract(Contract.command("Reinitialize a replica from a new base backup of the primary.")
                                 .taking(Parameters.FORCE)),
                 Route.delete(
                                 "/v1/clusters/{name}",
                                 new AffectedClusters(gateway).withStandbys(carryOut(CommandResource::removeCluster)))
-                        .as(Contract.command("Remove a cluster: stop PostgreSQL and the agents.")
+                        .withContract(Contract.command("Remove a cluster: stop PostgreSQL and the agents.")
                                 .taking(Parameters.DELETE_DATA)),
                 Route.delete("/v1/clusters/{name}/instances/{id}", carryOut(CommandResource::removeInstance))
-                        .as(Contract.command("Remove an instance.").taking(Parameters.DELETE_DATA, Parameters.FORCE)));
+                        .withContract(Contract.command("Remove an instance.")
+                                .taking(Parameters.DELETE_DATA, Parameters.FORCE)));
     }
 
     private static Route ofOperators(String template, Route.Handler handler) {

@@ -43,18 +43,20 @@ public final class OperationResource {
         return List.of(
                 Route.get("/v1/operations", this::ofAll)
                         .checkingScope()
-                        .as(Contract.of("List the running operations of all clusters, with the commands that end them.")
+                        .withContract(Contract.of(
+                                        "List the running operations of all clusters, with the commands that end them.")
                                 .returning(OperationsBody.class, "The running operations.")),
                 Route.get(
                                 "/v1/clusters/{name}/operations",
                                 call -> view(call.allowing()).thenCompose(view -> answer(List.of(view))))
-                        .as(Contract.of("List the running operations of a cluster, with the commands that end them.")
+                        .withContract(Contract.of(
+                                        "List the running operations of a cluster, with the commands that end them.")
                                 .returning(OperationsBody.class, "The running operations.")),
                 Route.post(
                                 "/v1/clusters/{name}/abort",
                                 new AffectedClusters(gateway).withOtherSiteDuringSwitch(this::abort))
                         .requiring(ApiRole.OPERATOR)
-                        .as(Contract.command(
+                        .withContract(Contract.command(
                                         "End a running operation. It takes the role that may start that operation.")
                                 .reading(AbortRequest.class, "{}")));
     }

@@ -30,7 +30,7 @@ public final class ReconnectResource {
     public List<Route> routes() {
         return List.of(Route.post("/v1/clusters/{name}/reconnect", this::reconnect)
                 .requiring(ApiRole.OPERATOR)
-                .as(Contract.of("Renew PgBouncer's server connections, each when its client gives it back.")
+                .withContract(Contract.of("Renew PgBouncer's server connections, each when its client gives it back.")
                         .returning(Reply.list(
                                 ReconnectionBody.class, "One entry for each member; none without PgBouncer."))));
     }

@@ -54,38 +54,40 @@ public final class MaintenanceResource {
         var commands = new CommandResource(gateway);
         var changes = Stream.of(
                 Route.post(CLUSTER + "/restart", commands.carryOut(this::restart))
-                        .as(Contract.command("Restart one instance or all in turn, now or at a given time.")
+                        .withContract(Contract.command("Restart one instance or all in turn, now or at a given time.")
                                 .taking(Parameters.NO_TERMINATE)
                                 .reading(RestartRequest.class, "{\"rolling\":true,\"pending\":true}")),
                 Route.post(
                                 CLUSTER + "/restart/abort",
                                 commands.carryOut(
                                         call -> CommandResource.bare(call, new ClusterCommand.AbortRestart())))
-                        .as(Contract.command("End a rolling restart or a minor upgrade after its current step.")),
+                        .withContract(
+                                Contract.command("End a rolling restart or a minor upgrade after its current step.")),
                 Route.post(CLUSTER + "/minor-upgrade", commands.carryOut(this::upgrade))
-                        .as(Contract.command(
+                        .withContract(Contract.command(
                                         "Restart in turn the instances that run an older version than is installed.")
                                 .taking(Parameters.NO_TERMINATE)
                                 .reading(MinorUpgradeRequest.class, "{}")),
                 Route.post(CLUSTER + "/schedules/switchover", commands.carryOut(this::switchover))
-                        .as(Contract.command("Schedule a switchover.")
+                        .withContract(Contract.command("Schedule a switchover.")
                                 .taking(Parameters.NO_TERMINATE)
                                 .reading(
                                         ScheduledSwitchoverRequest.class,
                                         "{\"at\":\"2027-01-31T02:00Z\",\"candidate\":\"pg-test-2\"}")),
                 Route.delete(CLUSTER + "/schedules/{id}", commands.carryOut(MaintenanceResource::cancel))
-                        .as(Contract.command("Cancel a scheduled operation.").taking(SCHEDULE)));
+                        .withContract(Contract.command("Cancel a scheduled operation.")
+                                .taking(SCHEDULE)));
         return Stream.concat(
                         changes.map(route -> route.requiring(ApiRole.OPERATOR)),
                         Stream.of(
                                 Route.get(CLUSTER + "/schedules", this::ofCluster)
-                                        .as(Contract.of("List the scheduled operations of a cluster.")
+                                        .withContract(Contract.of("List the scheduled operations of a cluster.")
                                                 .returning(Reply.list(
                                                         ScheduleBody.class,
                                                         "The scheduled operations, the earliest first."))),
                                 Route.get("/v1/schedules", this::ofAll)
                                         .checkingScope()
-                                        .as(Contract.of("List the scheduled operations of all clusters.")
+                                        .withContract(Contract.of("List the scheduled operations of all clusters.")
                                                 .returning(Reply.list(
                                                         ScheduleBody.class,
                                                         "The scheduled operations, the earliest first.")))))

@@ -50,7 +50,7 @@ public final class RotateResource {
                                         return command.handle(call);
                                     });
                         })
-                        .as(
+                        .withContract(
                                 Contract.command(
                                         "Replace the generated passwords of the superuser, the replication role and the monitoring role.")));
     }

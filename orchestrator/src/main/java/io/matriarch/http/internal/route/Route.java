@@ -3,6 +3,7 @@ package io.matriarch.http.internal.route;
 import akka.http.javadsl.model.HttpMethod;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.access.Caller;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletionStage;
  * @param role the least that is required; empty when no token is
  * @param secretResponse then it is not stored for an {@code Idempotency-Key}
  */
+@Withers
 public record Route(
         HttpMethod method,
         String template,
@@ -31,7 +33,8 @@ public record Route(
         Optional<ApiRole> role,
         Scope scope,
         boolean secretResponse,
-        Contract contract) {
+        Contract contract)
+        implements RouteBuilder.With {
 
     /** For bodies that are not an inventory. */
     public static final long SMALL_BODY = 64L << 10;
@@ -78,27 +81,21 @@ public record Route(
     }
 
     public Route requiring(ApiRole least) {
-        return new Route(method, template, largestBody, handler, Optional.of(least), scope, secretResponse, contract);
+        return withRole(Optional.of(least));
     }
 
     /** For everybody who reaches the port. The handler must not rely on {@link Call#caller}. */
     public Route withoutToken() {
-        return new Route(
-                method, template, largestBody, handler, Optional.empty(), Scope.FILTERED, secretResponse, contract);
+        return with().role(Optional.empty()).scope(Scope.FILTERED).build();
     }
 
     /** The handler shows and changes only what {@link Caller#mayAccess} allows. */
     public Route checkingScope() {
-        return new Route(method, template, largestBody, handler, role, Scope.FILTERED, secretResponse, contract);
+        return withScope(Scope.FILTERED);
     }
 
     public Route withSecretResponse() {
-        return new Route(method, template, largestBody, handler, role, scope, true, contract);
-    }
-
-    /** Every route of the API needs one. */
-    public Route as(Contract declared) {
-        return new Route(method, template, largestBody, handler, role, scope, secretResponse, declared);
+        return withSecretResponse(true);
     }
 
     /** Whether calls of this route change something. */

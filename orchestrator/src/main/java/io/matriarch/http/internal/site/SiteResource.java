@@ -50,36 +50,37 @@ public final class SiteResource {
         return List.of(
                 Route.get("/v1/sites", this::ofAll)
                         .checkingScope()
-                        .as(Contract.of("List the clusters that have another site.")
+                        .withContract(Contract.of("List the clusters that have another site.")
                                 .returning(SiteBody.All.class, "One entry for each cluster.")),
                 Route.get(SITE, this::status)
-                        .as(Contract.of(
+                        .withContract(Contract.of(
                                         "Show the direction and the lag of a cluster's pair; 404 if it has no other site.")
                                 .returning(SiteBody.class, "The status.")),
                 Route.post(SITE + "/switchover", this::switchover)
-                        .as(Contract.command("Make this standby cluster writable, and its upstream the standby.")
-                                .taking(Parameters.NO_TERMINATE)
-                                .noting(
-                                        "The caller needs access to both. The answer has the events and the sequence number of the upstream; the operation ends with `site-switch-ended` in both journals.")
-                                .reading(SiteRequests.Planned.class, "{}")),
+                        .withContract(
+                                Contract.command("Make this standby cluster writable, and its upstream the standby.")
+                                        .taking(Parameters.NO_TERMINATE)
+                                        .noting(
+                                                "The caller needs access to both. The answer has the events and the sequence number of the upstream; the operation ends with `site-switch-ended` in both journals.")
+                                        .reading(SiteRequests.Planned.class, "{}")),
                 Route.post(SITE + "/demote", affected.withOtherSite(commands.carryOut(SiteResource::demote)))
-                        .as(Contract.command("Stop writes at this site and issue a token.")
+                        .withContract(Contract.command("Stop writes at this site and issue a token.")
                                 .taking(Parameters.NO_TERMINATE)
                                 .noting("The status of the site has the token once it is issued.")
                                 .reading(SiteRequests.Planned.class, "{}")),
                 Route.post(SITE + "/promote", affected.withOtherSite(commands.carryOut(SiteResource::promote)))
-                        .as(Contract.command("Make this standby cluster writable.")
+                        .withContract(Contract.command("Make this standby cluster writable.")
                                 .noting(
                                         "Without `token` and `force` it takes the token that the other site's servers show.")
                                 .reading(SiteRequests.Promote.class, "{\"force\":true,\"dryRun\":true}")),
                 Route.post(SITE + "/refuse", affected.withOtherSite(commands.carryOut(SiteResource::refuse)))
-                        .as(
+                        .withContract(
                                 Contract.command("Refuse a token for good, so that its issuer becomes writable again.")
                                         .reading(
                                                 SiteRequests.Refuse.class,
                                                 "{\"token\":\"site1:4f1c9a:1:pg-test:7268616322854375442:1:0/3000100:1:9f667fa9\"}")),
                 Route.post(SITE + "/rejoin", affected.withOtherSite(commands.carryOut(SiteResource::rejoin)))
-                        .as(Contract.command(
+                        .withContract(Contract.command(
                                         "Make a fenced cluster the standby; WAL that the other site lacks goes to quarantine.")
                                 .reading(DryRunRequest.class, "{}")));
     }

@@ -38,18 +38,19 @@ public final class MajorUpgradeResource {
         var affected = new AffectedClusters(gateway);
         return List.of(
                 Route.post(PATH, affected.withStandbys(call -> upgrade(call, gateway, commands)))
-                        .as(Contract.command("Upgrade to another major version of PostgreSQL, or only rehearse that.")
+                        .withContract(Contract.command(
+                                        "Upgrade to another major version of PostgreSQL, or only rehearse that.")
                                 .taking(Parameters.NO_TERMINATE)
                                 .reading(MajorUpgradeRequest.class, "{\"to\":18,\"dryRun\":true}")),
                 Route.post(PATH + "/confirm", commands.carryOut(call -> decision(call, new UpgradeRequest.Confirm())))
-                        .as(Contract.command(
+                        .withContract(Contract.command(
                                         "Confirm a major upgrade: upgrade the fallback and delete the old data directories.")
                                 .reading(DryRunRequest.class, "{}")),
                 Route.post(
                                 PATH + "/rollback",
                                 affected.withStandbys(
                                         commands.carryOut(call -> decision(call, new UpgradeRequest.Rollback()))))
-                        .as(Contract.command(
+                        .withContract(Contract.command(
                                         "Roll a major upgrade back to its fallback. All writes since the upgrade are lost.")
                                 .reading(DryRunRequest.class, "{}")));
     }

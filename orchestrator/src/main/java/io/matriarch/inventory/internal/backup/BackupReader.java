@@ -7,7 +7,6 @@ import io.matriarch.inventory.internal.variable.TypedReader;
 import io.matriarch.inventory.internal.variable.Value;
 import io.matriarch.inventory.yaml.YamlNode.Scalar;
 import io.matriarch.protocol.spec.BackupSchedule;
-import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +51,8 @@ public final class BackupReader {
                 .map(declared -> declared.with(new BackupOptionsReader(reader, host)::read))
                 .map(declared -> new DeclaredBackups(
                         declared.spec()
-                                .at(schedule.or(declared.spec()::schedule).filter(_ -> !isScheduleOff(host)))
+                                .withSchedule(
+                                        schedule.or(declared.spec()::schedule).filter(_ -> !isScheduleOff(host)))
                                 .withFirst(first),
                         declared.secrets()));
     }
@@ -132,17 +132,6 @@ public final class BackupReader {
                 || !spec.directory().orElse("/pg/backup").matches("/pg/backup/?")) {
             return declared;
         }
-        return new DeclaredBackups(
-                new BackupSpec(
-                        directory,
-                        spec.retainedFull(),
-                        spec.retainedByDays(),
-                        spec.schedule(),
-                        spec.s3(),
-                        spec.bundles(),
-                        spec.cipherRevision(),
-                        spec.first(),
-                        spec.more()),
-                declared.secrets());
+        return new DeclaredBackups(spec.withDirectory(directory), declared.secrets());
     }
 }

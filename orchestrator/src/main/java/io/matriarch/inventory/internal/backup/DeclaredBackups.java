@@ -19,7 +19,7 @@ public record DeclaredBackups(BackupSpec spec, BackupSecrets secrets) {
      * the WAL that only they need.
      */
     public static final DeclaredBackups LOCAL =
-            new DeclaredBackups(BackupSpec.LOCAL.at(Optional.of(BackupSchedule.NIGHTLY)), BackupSecrets.NONE);
+            new DeclaredBackups(BackupSpec.LOCAL.withSchedule(Optional.of(BackupSchedule.NIGHTLY)), BackupSecrets.NONE);
 
     DeclaredBackups with(UnaryOperator<BackupOptions> change) {
         return new DeclaredBackups(spec.with(change.apply(spec.options())), secrets);

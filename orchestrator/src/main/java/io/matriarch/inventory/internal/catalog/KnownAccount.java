@@ -61,7 +61,7 @@ public record KnownAccount(RoleSpec usual, Value password) {
     private static Optional<KnownAccount> read(HostVariables host, TypedReader reader, String prefix, RoleSpec usual) {
         var role = host.get(prefix + "_username")
                 .flatMap(at -> reader.named(at, RoleReader.NAME_RULE, RoleName::new))
-                .map(usual::named)
+                .map(usual::withName)
                 .orElse(usual);
         return host.get(prefix + "_password")
                 .filter(at -> !TypedReader.isNull(at) && !RoleReader.OURS.contains(role.name()))

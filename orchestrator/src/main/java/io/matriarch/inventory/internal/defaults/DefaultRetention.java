@@ -58,16 +58,7 @@ public final class DefaultRetention extends BackupDefault {
         }
         return repository == 2
                 ? withOption(backups, 2, "retention-full", Integer.toString(kept))
-                : new BackupSpec(
-                        backups.directory(),
-                        kept,
-                        false,
-                        backups.schedule(),
-                        backups.s3(),
-                        backups.bundles(),
-                        backups.cipherRevision(),
-                        backups.first(),
-                        backups.more());
+                : backups.with().retainedFull(kept).retainedByDays(false).build();
     }
 
     private boolean appliesTo(BackupSpec backups) {

@@ -41,7 +41,7 @@ final class DefaultSchedule extends BackupDefault {
 
     @Override
     BackupSpec appliedTo(BackupSpec backups) {
-        return backups.at(backups.schedule().or(() -> Optional.of(BackupSchedule.NIGHTLY)));
+        return backups.withSchedule(backups.schedule().or(() -> Optional.of(BackupSchedule.NIGHTLY)));
     }
 
     @Override

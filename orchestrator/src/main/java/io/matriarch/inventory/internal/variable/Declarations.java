@@ -29,25 +29,11 @@ public final class Declarations {
     }
 
     private static DeclaredCluster with(DeclaredCluster declared, ClusterSpec other) {
-        return new DeclaredCluster(
-                other,
-                declared.passwords(),
-                declared.ownPasswords(),
-                declared.backupSecrets(),
-                declared.baselines(),
-                declared.variables(),
-                declared.restPassword());
+        return declared.withSpec(other);
     }
 
     static DeclaredCluster withRestPassword(DeclaredCluster declared, Secret password) {
-        return new DeclaredCluster(
-                declared.spec(),
-                declared.passwords(),
-                declared.ownPasswords(),
-                declared.backupSecrets(),
-                declared.baselines(),
-                declared.variables(),
-                Optional.of(password));
+        return declared.withRestPassword(Optional.of(password));
     }
 
     public static boolean isThere(ClusterState state) {

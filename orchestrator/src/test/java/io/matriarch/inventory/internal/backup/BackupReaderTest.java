@@ -52,11 +52,11 @@ class BackupReaderTest {
         "    retention_full: 14"
     };
 
-    private static final BackupSpec NIGHTLY = BackupSpec.LOCAL.at(
+    private static final BackupSpec NIGHTLY = BackupSpec.LOCAL.withSchedule(
             Optional.of(new BackupSchedule(List.of(new BackupSchedule.Entry("00 01 * * *", BackupType.FULL)))));
 
     private static BackupSpec withDefaults(BackupSpec backups) {
-        return backups.at(NIGHTLY.schedule()).with(BackupOptions.NONE.withRepository(Map.of("mirror", "y")));
+        return backups.withSchedule(NIGHTLY.schedule()).with(BackupOptions.NONE.withRepository(Map.of("mirror", "y")));
     }
 
     private static Optional<BackupSpec> backupsWith(String... lines) {

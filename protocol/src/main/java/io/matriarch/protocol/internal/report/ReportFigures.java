@@ -20,48 +20,23 @@ record ReportFigures(LongUnaryOperator replace) {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     AgentReport of(AgentReport report) {
-        return new AgentReport(
-                number(report.sequence()),
-                report.instance(),
-                report.accepted(),
-                server(report.postgres()),
-                report.heldEpoch(),
-                duration(report.authority()),
-                report.activity(),
-                report.outcomes(),
-                report.obstacle(),
-                report.pledged(),
-                report.ailment(),
-                report.troubles(),
-                report.appeal(),
-                report.archive(),
-                report.probe(),
-                report.awaitsFirstWrite(),
-                report.newerConfiguration(),
-                report.storage(),
-                report.site().map(this::site),
-                report.clients(),
-                report.onlyMember(),
-                report.conditions(),
-                report.lagging());
+        return report.with()
+                .sequence(number(report.sequence()))
+                .postgres(server(report.postgres()))
+                .authority(duration(report.authority()))
+                .site(report.site().map(this::site))
+                .build();
     }
 
     private PostgresReport server(PostgresReport server) {
-        return new PostgresReport(
-                server.state(),
-                server.role(),
-                server.system(),
-                server.timeline(),
-                server.position().map(this::lsn),
-                server.replayed().map(this::lsn),
-                server.upstream().map(this::upstream),
-                server.standbys().stream().map(this::standby).toList(),
-                server.version(),
-                server.failure(),
-                supplies(server.supplies()),
-                server.parameters(),
-                server.replay().map(this::replay),
-                server.quarantined());
+        return server.with()
+                .position(server.position().map(this::lsn))
+                .replayed(server.replayed().map(this::lsn))
+                .upstream(server.upstream().map(this::upstream))
+                .standbys(server.standbys().stream().map(this::standby).toList())
+                .supplies(supplies(server.supplies()))
+                .replay(server.replay().map(this::replay))
+                .build();
     }
 
     private Upstream upstream(Upstream upstream) {
@@ -115,29 +90,17 @@ record ReportFigures(LongUnaryOperator replace) {
     }
 
     private SiteReport site(SiteReport site) {
-        return new SiteReport(
-                site.own(),
-                site.servers().stream().map(this::peer).toList(),
-                site.problems(),
-                site.lastPrimary().map(this::peer),
-                site.writable(),
-                site.rebuilding());
+        return site.with()
+                .servers(site.servers().stream().map(this::peer).toList())
+                .lastPrimary(site.lastPrimary().map(this::peer))
+                .build();
     }
 
     private PeerServer peer(PeerServer peer) {
-        return new PeerServer(
-                peer.address(),
-                peer.system(),
-                peer.primary(),
-                peer.timeline(),
-                peer.record(),
-                peer.poolerPort(),
-                peer.virtualIp(),
-                peer.mismatches(),
-                peer.slots(),
-                lsn(peer.position()),
-                peer.behind().map(this::duration),
-                peer.warnings());
+        return peer.with()
+                .position(lsn(peer.position()))
+                .behind(peer.behind().map(this::duration))
+                .build();
     }
 
     private Lsn lsn(Lsn lsn) {

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.internal.site;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param behind the age of the last commit that a standby has replayed
  * @param warnings the differences that do not prevent a switch; absent if there are none
  */
+@Withers
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record PeerServer(
         NodeAddress address,
@@ -33,7 +35,8 @@ public record PeerServer(
         List<String> slots,
         Lsn position,
         Optional<Duration> behind,
-        Optional<List<String>> warnings) {
+        Optional<List<String>> warnings)
+        implements PeerServerBuilder.With {
 
     public PeerServer {
         mismatches = List.copyOf(mismatches);
@@ -69,18 +72,6 @@ public record PeerServer(
     }
 
     PeerServer withoutFigures() {
-        return new PeerServer(
-                address,
-                system,
-                primary,
-                timeline,
-                record,
-                poolerPort,
-                virtualIp,
-                mismatches,
-                slots,
-                Lsn.ZERO,
-                Optional.empty(),
-                warnings);
+        return with().position(Lsn.ZERO).behind(Optional.empty()).build();
     }
 }

@@ -7,7 +7,6 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.spec.Interior;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.util.List;
@@ -116,16 +115,7 @@ public record SitePair(ClusterName peer, List<NodeAddress> hosts, int port, bool
 
     private static ClusterSettings withUpstream(ClusterSettings settings, Optional<UpstreamSpec> upstream) {
         var inside = settings.inside();
-        return inside.upstream().equals(upstream)
-                ? settings
-                : settings.withInterior(new Interior(
-                        inside.privileges(),
-                        inside.farewells(),
-                        inside.access(),
-                        inside.origin(),
-                        upstream,
-                        inside.tuning(),
-                        inside.replicator()));
+        return inside.upstream().equals(upstream) ? settings : settings.withInterior(inside.withUpstream(upstream));
     }
 
     private static SortedMap<String, String> named(ClusterSettings settings) {

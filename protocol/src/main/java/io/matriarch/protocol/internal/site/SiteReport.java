@@ -1,6 +1,7 @@
 package io.matriarch.protocol.internal.site;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.Withers;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param writable the newest record with which the other site was seen to be writable
  * @param rebuilding whether this standby leader is being rewound or cloned from the other site, so far without a failure other than that of a rewind
  */
+@Withers
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record SiteReport(
         SiteRecord own,
@@ -21,7 +23,8 @@ public record SiteReport(
         List<String> problems,
         Optional<PeerServer> lastPrimary,
         Optional<SiteRecord> writable,
-        boolean rebuilding) {
+        boolean rebuilding)
+        implements SiteReportBuilder.With {
 
     public SiteReport {
         servers = List.copyOf(servers);
@@ -30,12 +33,8 @@ public record SiteReport(
 
     /** The same without what changes all the time. */
     public SiteReport withoutFigures() {
-        return new SiteReport(
-                own,
-                servers.stream().map(PeerServer::withoutFigures).toList(),
-                problems,
-                lastPrimary.map(PeerServer::withoutFigures),
-                writable,
-                rebuilding);
+        return with().servers(servers.stream().map(PeerServer::withoutFigures).toList())
+                .lastPrimary(lastPrimary.map(PeerServer::withoutFigures))
+                .build();
     }
 }

@@ -69,7 +69,7 @@ final class Sight {
                     done.accept(
                             server.isExhausted()
                                     ? silent("sorry, too many clients already (53300)")
-                                            .with(Supplies.NO_CONNECTION_LEFT)
+                                            .withSupplies(Supplies.NO_CONNECTION_LEFT)
                                     : running());
             }
         }
@@ -102,7 +102,7 @@ final class Sight {
                         data != null && found && !data.hasLostItsEnd()
                                 ? Optional.of(new Lsn(data.written))
                                 : Optional.empty())
-                .with(supplies());
+                .withSupplies(supplies());
     }
 
     private static Supplies withRoom(long bytes) {

@@ -82,15 +82,10 @@ record BackupEntry(SystemArchive.StoredBackup listed, String firstWal, String la
             return listed;
         }
         var known = listed.backup();
-        var backup = new ArchiveReport.Backup(
-                known.label(),
-                known.type(),
-                known.startedAt(),
-                known.endedAt(),
-                known.bytes(),
-                known.storedBytes(),
-                boundary(firstWal, 0, segmentBytes),
-                boundary(lastWal, 1, segmentBytes));
+        var backup = known.with()
+                .from(boundary(firstWal, 0, segmentBytes))
+                .to(boundary(lastWal, 1, segmentBytes))
+                .build();
         return new SystemArchive.StoredBackup(
                 backup, listed.timeline(), listed.damaged(), listed.source(), listed.whyNoStandby());
     }

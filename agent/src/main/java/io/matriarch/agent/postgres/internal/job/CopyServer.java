@@ -213,20 +213,16 @@ final class CopyServer {
                     var settings = run.latestSettings();
                     var socket = ServerFiles.socket(run.host().home().sockets(), port);
                     var local = Sql.Target.copy(settings, socket, database, NO_TRIGGERS + options);
-                    return new Sql.Target(
-                            local.address(),
-                            port,
-                            database,
-                            local.user(),
-                            local.password(),
-                            Optional.of(settings.address()),
-                            local.options(),
-                            local.tls(),
-                            false,
-                            local.socket(),
-                            database.equals(Sql.MAINTENANCE.value())
-                                    ? List.of(BranchAccess.MAINTENANCE)
-                                    : local.fallbacks());
+                    return local.with()
+                            .port(port)
+                            .database(database)
+                            .from(Optional.of(settings.address()))
+                            .replication(false)
+                            .fallbacks(
+                                    database.equals(Sql.MAINTENANCE.value())
+                                            ? List.of(BranchAccess.MAINTENANCE)
+                                            : local.fallbacks())
+                            .build();
                 },
                 run.host().waiting().ticker());
     }

@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres.internal.server;
 
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.ClusterName;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  * @param clients a digest of what its pooler serves; absent if it forwards no clients
  * @param traits absent from 0.3.0
  */
+@Withers
 public record SiteAdvert(
         ClusterName peer,
         SiteRecord record,
@@ -32,7 +34,8 @@ public record SiteAdvert(
         Optional<String> clients,
         boolean promotable,
         boolean delayed,
-        Optional<Traits> traits) {
+        Optional<Traits> traits)
+        implements SiteAdvertBuilder.With {
 
     /**
      * What should be equal at both sites.
@@ -88,15 +91,7 @@ public record SiteAdvert(
                         .flatMap(Stream::sorted));
         var monitor = Optional.ofNullable(settings.rolePasswords().get(MetricsSpec.ROLE.name()))
                 .map(password -> digest(Stream.of(password.value()), settings));
-        return new SiteAdvert(
-                peer,
-                record,
-                poolerPort,
-                virtualIp,
-                clients,
-                promotable,
-                delayed,
-                Optional.of(new Traits(renamesStatements, digest(modes, settings), word(monitor))));
+        return withTraits(Optional.of(new Traits(renamesStatements, digest(modes, settings), word(monitor))));
     }
 
     private static String digest(PoolerSpec pooler, ServerSettings settings) {

@@ -6,6 +6,7 @@ import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.UnixSocketFactory;
 import io.matriarch.agent.postgres.internal.socket.StoredName;
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.NodeAddress;
@@ -80,6 +81,7 @@ public final class Sql implements AutoCloseable {
      * @param socket tried first, with peer authentication; TCP with the password is for when it is missing or refuses the login, and needs {@code from}
      * @param fallbacks the databases to try if that one is missing or closed
      */
+    @Withers
     public record Target(
             NodeAddress address,
             int port,
@@ -91,7 +93,8 @@ public final class Sql implements AutoCloseable {
             ServerTls.Client tls,
             boolean replication,
             Optional<Path> socket,
-            List<String> fallbacks) {
+            List<String> fallbacks)
+            implements SqlTargetBuilder.With {
 
         /** The agent's own way to its server. */
         public static Target superuser(Home home, ServerSettings settings) {
@@ -155,19 +158,18 @@ public final class Sql implements AutoCloseable {
         }
 
         public Target withoutFallbacks() {
-            return new Target(
-                    address, port, database, user, password, from, options, tls, replication, socket, List.of());
+            return withFallbacks(List.of());
         }
 
         /** The same for the commands of the replication protocol. */
         public Target forReplication() {
-            return new Target(address, port, database, user, password, from, options, tls, true, socket, fallbacks);
+            return withReplication(true);
         }
 
         /** The same with {@link SuperuserSession#CATALOG_WORK}. */
         public Target forCatalogWork() {
             var all = options + SuperuserSession.CATALOG_WORK;
-            return new Target(address, port, database, user, password, from, all, tls, replication, socket, fallbacks);
+            return withOptions(all);
         }
 
         private static Target local(

@@ -124,14 +124,6 @@ public final class OutageWithinRto implements Checker {
     }
 
     private static Outage exempted(Outage outage) {
-        return new Outage(
-                outage.cause(),
-                outage.beganNanos(),
-                outage.total(),
-                outage.detect(),
-                outage.fence(),
-                outage.promote(),
-                outage.route(),
-                Optional.of(Exemption.ORCHESTRATOR_RETURNED.reason()));
+        return outage.withExcluded(Optional.of(Exemption.ORCHESTRATOR_RETURNED.reason()));
     }
 }

@@ -1,0 +1,2 @@
+// Style sheets are imported only so that esbuild bundles them.
+declare module "*.css";
