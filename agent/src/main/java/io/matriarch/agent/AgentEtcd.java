@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.sidecar.Troubles;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.EtcdAddressKey;
 import io.matriarch.lease.EtcdAdmission;
 import io.matriarch.lease.EtcdLeaderLease;
@@ -57,7 +58,7 @@ final class AgentEtcd implements EtcdFollower.Owner, AutoCloseable {
     private static Optional<EtcdConnection> read(Path file) {
         try {
             return Files.exists(file) && Files.exists(file.resolveSibling("state.json"))
-                    ? Optional.of(AgentJson.read(Files.readString(file), EtcdConnection.class))
+                    ? Optional.of(ProtocolJson.read(Files.readString(file), EtcdConnection.class))
                     : Optional.empty();
         } catch (IOException | IllegalArgumentException unreadable) {
             LOG.warn("cannot read {}, using the declared etcd: {}", file, unreadable.getMessage());

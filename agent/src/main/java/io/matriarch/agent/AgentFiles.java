@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.internal.EtcdConnection;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.id.InstanceId;
@@ -108,11 +109,11 @@ public final class AgentFiles implements AutoCloseable {
      * @throws IllegalArgumentException when it is none; quotes nothing of it
      */
     static AgentConfig config(Path file) throws IOException {
-        return AgentJson.read(Files.readString(file), AgentConfig.class);
+        return ProtocolJson.read(Files.readString(file), AgentConfig.class);
     }
 
     void keep(EtcdConnection inUse) throws IOException {
-        write(AgentEtcd.FILE, AgentJson.write(inUse) + "\n");
+        write(AgentEtcd.FILE, ProtocolJson.write(inUse) + "\n");
     }
 
     void forgetEtcd() throws IOException {
@@ -120,7 +121,7 @@ public final class AgentFiles implements AutoCloseable {
     }
 
     void keep(AgentConfig config) throws IOException {
-        write("config.json", AgentJson.write(config) + "\n");
+        write("config.json", ProtocolJson.write(config) + "\n");
     }
 
     /**
@@ -134,12 +135,12 @@ public final class AgentFiles implements AutoCloseable {
     Pledge pledge() throws IOException {
         var file = directory.resolve("state.json");
         forceDirectory();
-        return Files.exists(file) ? AgentJson.read(Files.readString(file), Pledge.class) : Pledge.NONE;
+        return Files.exists(file) ? ProtocolJson.read(Files.readString(file), Pledge.class) : Pledge.NONE;
     }
 
     /** Returns once the pledge is on disk (A2), be it full: who cannot pledge can neither hand over nor be told to follow. */
     public void keep(Pledge pledge) throws IOException {
-        state.replace(AgentJson.write(pledge) + "\n");
+        state.replace(ProtocolJson.write(pledge) + "\n");
         forceDirectory();
     }
 

@@ -8,6 +8,7 @@ import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
 import io.matriarch.failover.Timings;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.DeciderWarmup;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Member;
@@ -61,7 +62,7 @@ final class CacheTraining {
         var waiting = new Waiting(Ticker.system(), Pause.real());
         var etcd = listener();
         var config = config(base, etcd.getLocalPort(), Map.of());
-        var file = Files.writeString(base.resolve("config.json"), AgentJson.write(config));
+        var file = Files.writeString(base.resolve("config.json"), ProtocolJson.write(config));
         var home = Home.below(base, config.instance(), List.of());
         var agent = Thread.ofPlatform().daemon().start(() -> AgentMain.run(file));
         var hasRun = false;
@@ -69,7 +70,7 @@ final class CacheTraining {
             preload();
             DriverWarmup.run(home, ServerSettings.of(config), waiting.ticker());
             DeciderWarmup.run();
-            AgentJson.read(AgentJson.write(new ToAgent.Configure(config)), ToAgent.class);
+            ProtocolJson.read(ProtocolJson.write(new ToAgent.Configure(config)), ToAgent.class);
             Rehearsal.of(config, true);
             Rehearsal.of(config, false);
             hasRun = waiting.until(waiting.deadline(TIMEOUT), Duration.ofMillis(100), () -> answers(config));

@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.internal.report.ReportDeltas;
@@ -109,7 +110,7 @@ final class ControlChannel implements AutoCloseable {
                     return Optional.empty();
                 }
                 try {
-                    return Optional.of(AgentJson.read(text, ToAgent.class));
+                    return Optional.of(ProtocolJson.read(text, ToAgent.class));
                 } catch (IllegalArgumentException notAMessage) {
                     reject(String.valueOf(notAMessage.getMessage()));
                     return Optional.empty();
@@ -154,7 +155,7 @@ final class ControlChannel implements AutoCloseable {
     }
 
     private void write(FromAgent message) throws IOException {
-        var line = sendsDeltas ? deltas.write(message, AgentJson::write) : AgentJson.write(message);
+        var line = sendsDeltas ? deltas.write(message, ProtocolJson::write) : ProtocolJson.write(message);
         var bytes = ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.UTF_8));
         while (bytes.hasRemaining()) {
             connection.write(bytes);

@@ -86,11 +86,6 @@ public sealed interface Input {
             troubles = List.copyOf(troubles);
             conditions = List.copyOf(conditions);
         }
-
-        /** Without codes. */
-        public Surrounded(List<String> troubles) {
-            this(troubles, troubles.stream().map(OlderSentences::condition).toList());
-        }
     }
 
     /** The host has software that it lacked before: a server may be able to do more of what is declared. */

@@ -6,7 +6,10 @@ import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.agent.postgres.internal.discard.DiscardRule;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.EtcdTransaction;
 import io.matriarch.lease.LeaderLease.Acquisition;
@@ -29,6 +32,8 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.DiscardedWal;
+import io.matriarch.protocol.internal.discard.GivenUp;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +45,44 @@ import java.util.Queue;
  * times as long as later, and the first time would be when nobody can write. The agent's core is a pure function, so nothing comes of it.
  */
 final class Rehearsal {
+
+    /** Of a server that has no files. */
+    static final WalStorage INTACT_WAL = new WalStorage() {
+        @Override
+        public Replay awaitReplay(Lsn target) {
+            return new Replay(Optional.of(target), false);
+        }
+
+        @Override
+        public Check repair(Optional<Lsn> replayed, Optional<Lsn> target, List<Upstream> members) {
+            return new Check.Intact();
+        }
+
+        @Override
+        public Check verify(List<Upstream> members) {
+            return new Check.Intact();
+        }
+
+        @Override
+        public Discard assess(Upstream upstream, DiscardRule.Grounds grounds) {
+            return new Discard.Known(Optional.empty(), Optional.empty());
+        }
+
+        @Override
+        public Outcome quarantine(DiscardedWal wal) {
+            return new Outcome.Done();
+        }
+
+        @Override
+        public Outcome publish(Timeline timeline, GivenUp givenUp) {
+            return new Outcome.Done();
+        }
+
+        @Override
+        public Outcome relay(Timeline timeline, Upstream source) {
+            return new Outcome.Done();
+        }
+    };
 
     private static final long CHANNEL = 1;
     private static final int MOST_STEPS = 60;
@@ -110,8 +153,8 @@ final class Rehearsal {
     }
 
     private void told(Assignment assignment) {
-        var line = AgentJson.write(new ToAgent.Assign(assignment));
-        inputs.add(new Input.Received(CHANNEL, AgentJson.read(line, ToAgent.class)));
+        var line = ProtocolJson.write(new ToAgent.Assign(assignment));
+        inputs.add(new Input.Received(CHANNEL, ProtocolJson.read(line, ToAgent.class)));
         goOn();
     }
 
@@ -143,11 +186,11 @@ final class Rehearsal {
                 inputs.add(new Input.Answered(id, now, answer));
             }
             case Action.Save(var id, var pledge) -> {
-                AgentJson.write(pledge);
+                ProtocolJson.write(pledge);
                 inputs.add(new Input.Saved(id, true));
             }
             case Action.Tell(var report) -> {
-                AgentJson.write(new FromAgent.Reported(report));
+                ProtocolJson.write(new FromAgent.Reported(report));
                 AgentStory.of(report);
                 PatroniKeys.member(report, state.config());
                 PatroniKeys.cluster(report, state.config(), NullNode.getInstance());
@@ -179,7 +222,7 @@ final class Rehearsal {
             case ServerWork.CheckFit _ -> new WorkResult.Fitted(new Fit.CanStream());
             case ServerWork.FindEndOfWal() -> new WorkResult.EndOfWal(Optional.of(END));
             case ServerWork.Count _ -> new WorkResult.Counted(new Outcome.Done(), Optional.of(END));
-            case ServerWork.OnStorage check -> ServerWorker.perform(check, WalStorage.UNCHECKED);
+            case ServerWork.OnStorage check -> ServerWorker.perform(check, INTACT_WAL);
             case ServerWork.Stop _ -> nowRuns(Optional.empty());
             case ServerWork.Promote _, ServerWork.StartPrimary _ -> nowRuns(Optional.of(ServerRole.PRIMARY));
             case ServerWork.StartStandby _, ServerWork.StartAlone _ -> nowRuns(Optional.of(ServerRole.STANDBY));

@@ -33,10 +33,6 @@ public sealed interface ServerWork {
 
     /** @param timeline the least number that its timeline may have */
     record Promote(Duration patience, Optional<Timeline> timeline) implements ServerWork {
-
-        public Promote(Duration patience) {
-            this(patience, Optional.empty());
-        }
     }
 
     record Follow(Upstream leader) implements ServerWork {}
@@ -97,10 +93,6 @@ public sealed interface ServerWork {
     record VerifyWal(List<Upstream> members) implements OnStorage {}
 
     record AssessDiscard(Upstream upstream, DiscardRule.Grounds grounds) implements OnStorage {
-
-        public Optional<RecordedHistory> history() {
-            return grounds.history();
-        }
     }
 
     record QuarantineWal(DiscardedWal wal) implements OnStorage {}

@@ -11,6 +11,7 @@ import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.rest.RestHandover;
 import io.matriarch.agent.tls.Https;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
@@ -76,7 +77,7 @@ final class Takeover {
         if (!Files.exists(file)) {
             return () -> {};
         }
-        var plan = AgentJson.read(Files.readString(file), TakeoverPlan.class);
+        var plan = ProtocolJson.read(Files.readString(file), TakeoverPlan.class);
         var home = usual.withData(DataLocation.of(usual.directory()));
         try (var server =
                 new AdoptedServer(home, ServerSettings.of(config), account, waiting, InstantSource.system())) {

@@ -88,7 +88,7 @@ class AgentIT {
                         config.settings().port(),
                         ready,
                         Optional.of(system))
-                .withHistory(Optional.of(RecordedHistory.of(new Timeline(1), GivenUp.everything(system))));
+                .withHistory(Optional.of(new RecordedHistory(new Timeline(1), Optional.empty(), Optional.empty(), Optional.of(GivenUp.everything(system)), Optional.empty())));
     }
 
     private static SystemIdentifier system(Agent agent) throws InterruptedException {

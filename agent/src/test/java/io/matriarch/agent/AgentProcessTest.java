@@ -12,9 +12,11 @@ import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.IntegrityWork;
 import io.matriarch.agent.sidecar.AddressKeeper;
 import io.matriarch.agent.sidecar.PoolerExporter;
 import io.matriarch.agent.sidecar.SidecarKeeper;
+import io.matriarch.agent.sidecar.TestSidecars;
 import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.lease.EtcdAddressKey;
 import io.matriarch.lease.EtcdAdmission;
@@ -26,6 +28,7 @@ import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -83,6 +86,19 @@ class AgentProcessTest {
         public Outcome take(ServerSettings settings, BackupType type, Consumer<Progress> progress) {
             return null;
         }
+
+        @Override
+        public Outcome takeOver(ServerSettings settings, Consumer<Progress> progress) {
+            return null;
+        }
+
+        @Override
+        public void discard(OperationId restore) {}
+
+        @Override
+        public Optional<IntegrityWork> integrity() {
+            return Optional.empty();
+        }
     }
 
     private AgentConfig config(LeaseTimings timings) {
@@ -119,10 +135,9 @@ class AgentProcessTest {
     private AgentLoop.End live(LeaseTimings timings, Ticker ticker, CompletableFuture<Runnable> started)
             throws Exception {
         var troubles = new Troubles();
-        try (var failures = new Failures(troubles::tell);
+        try (var failures = new Failures(troubles.of(Condition.Code.INTERNAL_ERROR));
                 var files = AgentFiles.open(base, AgentWorld.SELF);
-                var sidecars = new SidecarKeeper(
-                        base, OsAccount.ofThisProcess(), new Waiting(ticker, Pause.real()), troubles);
+                var sidecars = new SidecarKeeper(TestSidecars.home(base), OsAccount.ofThisProcess(), new Waiting(ticker, Pause.real()), troubles);
                 var claims = new EtcdAddressKey(
                         List.of("http://127.0.0.1:1"),
                         new EtcdAdmission(EtcdAccess.OPEN),

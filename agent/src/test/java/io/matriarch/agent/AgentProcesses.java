@@ -4,6 +4,7 @@ import io.matriarch.agent.internal.deadman.DeadmanLink;
 import io.matriarch.agent.internal.deadman.DeadmanProcess;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Member;
@@ -252,7 +253,7 @@ public final class AgentProcesses implements AutoCloseable {
         private Process launch(Class<?> main, AgentConfig with, List<String> options) throws IOException {
             Files.createDirectories(home.resolve("agent"));
             var file = home.resolve("agent/config.json");
-            Files.writeString(file, AgentJson.write(with));
+            Files.writeString(file, ProtocolJson.write(with));
             var command = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-XX:-UseBASE64Intrinsics",
@@ -422,7 +423,7 @@ public final class AgentProcesses implements AutoCloseable {
                     Thread.currentThread().interrupt();
                 }
             }
-            new DeadmanProcess(home.resolve("agent/deadman.sock"), home.resolve("data"))
+            new DeadmanProcess(home.resolve("agent/deadman.sock"), home.resolve("data"), home.resolve("agent"))
                     .endAll(new Waiting(Ticker.system(), Pause.real()));
             if (Files.exists(home.resolve("data/postmaster.pid"))) {
                 killPostmaster();

@@ -611,7 +611,7 @@ final class AgentWorld {
         var free = hasRoom ? 100L << 30 : 0;
         var wal = Optional.of(new Supplies.Disk(free, 200L << 30));
         var server = StandbyLimits.explain(observeServer(), exceeded);
-        return replay.map(server::with).orElse(server).withSupplies(Supplies.UNKNOWN.on(Optional.empty(), wal));
+        return replay.map(one -> server.withReplay(Optional.of(one))).orElse(server).withSupplies(Supplies.UNKNOWN.on(Optional.empty(), wal));
     }
 
     private PostgresReport observeServer() {

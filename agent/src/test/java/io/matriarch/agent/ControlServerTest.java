@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.internal.report.ReportDeltas;
@@ -66,7 +67,7 @@ class ControlServerTest {
         for (var format : List.of(0, ReportDeltas.FORMAT, ReportDeltas.FORMAT + 1)) {
             try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
                 var hello = new ToAgent.Hello(1, "a test", Optional.of(format).filter(asked -> asked > 0));
-                channel.write(StandardCharsets.UTF_8.encode(AgentJson.write(hello) + "\n"));
+                channel.write(StandardCharsets.UTF_8.encode(ProtocolJson.write(hello) + "\n"));
                 assertThat(nextInput()).isInstanceOf(Input.ChannelOpened.class);
                 server.tell(report);
                 server.tell(report);

@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.agent.sidecar.Sentences;
 import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.lease.EtcdLeaderLease;
 import io.matriarch.lease.LeaderLease.Acquisition;
@@ -30,7 +31,7 @@ class EtcdUpkeepIT {
         var hours = new AtomicLong();
         var told = new AtomicReference<List<String>>(List.of());
         var troubles = new Troubles();
-        troubles.begin(told::set);
+        troubles.listen(Sentences.to(told::set));
         try (var etcd = TestEtcd.single();
                 var lease = new EtcdLeaderLease(etcd.endpoints(), "/pg/", AgentWorld.SELF, Ticker.system());
                 var upkeep = new EtcdUpkeep(

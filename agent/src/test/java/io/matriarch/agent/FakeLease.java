@@ -1,8 +1,11 @@
 package io.matriarch.agent;
 
+import io.matriarch.lease.EtcdCaller;
+import io.matriarch.lease.EtcdSpace;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -79,4 +82,25 @@ final class FakeLease implements LeaderLease {
 
     @Override
     public void close() {}
+
+    @Override
+    public Optional<EtcdCaller> caller() {
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean recordLag(LeaseHandle lease, boolean ahead, Duration patience) {
+        return false;
+    }
+
+    @Override
+    public Optional<EtcdSpace> space(Duration patience) {
+        return Optional.empty();
+    }
+
+    @Override
+    public void compact(long revision, Duration patience) {}
+
+    @Override
+    public void configure(ClusterSettings settings) {}
 }

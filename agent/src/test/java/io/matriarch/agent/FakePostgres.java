@@ -2,16 +2,23 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.UpgradeSteps;
+import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.upgrade.StepResult;
+import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +27,21 @@ import java.util.function.Consumer;
 
 /** A server that does at once what it is told. */
 final class FakePostgres implements PostgresServer {
+
+    private static final UpgradeSteps NO_UPGRADE = new UpgradeSteps() {
+        @Override
+        public StepResult run(UpgradeMessage.Order order, ServerSettings settings, Source archive) {
+            return StepResult.failed(order.step(), "this server does not support major upgrades");
+        }
+
+        @Override
+        public byte[] chunk(OperationId upgrade, long offset) {
+            return new byte[0];
+        }
+
+        @Override
+        public void setAwaitsLinking(boolean awaits) {}
+    };
 
     final AtomicInteger kills = new AtomicInteger();
     volatile int filesToReport;
@@ -188,11 +210,6 @@ final class FakePostgres implements PostgresServer {
     }
 
     @Override
-    public DriftReport drift(Duration patience) {
-        return DriftReport.NONE;
-    }
-
-    @Override
     public synchronized Outcome takeRestored(OperationId restore) {
         return new Outcome.Failed("nothing was restored");
     }
@@ -210,4 +227,56 @@ final class FakePostgres implements PostgresServer {
 
     @Override
     public void close() {}
+
+    @Override
+    public DriftReport drift(Duration patience, List<CatalogObject> drops) {
+        return DriftReport.NONE;
+    }
+
+    @Override
+    public Outcome promote(Duration patience, Timeline least) {
+        return promote(patience);
+    }
+
+    @Override
+    public boolean isFrozen() {
+        return false;
+    }
+
+    @Override
+    public boolean isAsync() {
+        return false;
+    }
+
+    @Override
+    public void handsOff(boolean on) {}
+
+    @Override
+    public Optional<String> exitCause() {
+        return Optional.empty();
+    }
+
+    @Override
+    public void order(ToAgent.ChangeCatalog order) {}
+
+    @Override
+    public void order(ToAgent.StopConsumers order) {}
+
+    @Override
+    public void assigned(Assignment assignment) {}
+
+    @Override
+    public List<String> longTransactions() {
+        return List.of();
+    }
+
+    @Override
+    public WalStorage storage() {
+        return Rehearsal.INTACT_WAL;
+    }
+
+    @Override
+    public UpgradeSteps upgrade() {
+        return NO_UPGRADE;
+    }
 }

@@ -391,11 +391,11 @@ class FollowingTest {
         var world = new AgentWorld().runningStandby().attached().told(follow(2)).settles();
         var fork = new Lsn(world.position.value() - 8);
         world.fit = new Fit.Diverged(fork, world.position);
-        world.replay = Optional.of(new PostgresReport.Replay(false, Optional.of(world.position)));
+        world.replay = Optional.of(new PostgresReport.Replay(false, Optional.of(world.position), Optional.empty()));
         world.runs(Duration.ofSeconds(10));
         assertThat(world.works()).doesNotContain("Stop");
 
-        world.replay = Optional.of(new PostgresReport.Replay(false, Optional.of(fork)));
+        world.replay = Optional.of(new PostgresReport.Replay(false, Optional.of(fork), Optional.empty()));
         for (var second = 0; second < 10; second++) {
             world.streams = second % 2 == 0;
             world.runs(Duration.ofSeconds(1));

@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.internal.report.ReportDeltas;
 import java.util.List;
@@ -83,13 +84,13 @@ class ReportDeltasTest {
 
     /** Returns the line that was sent. */
     private String send(String json) {
-        var message = AgentJson.read(json, FromAgent.class);
-        var line = agent.write(message, AgentJson::write);
+        var message = ProtocolJson.read(json, FromAgent.class);
+        var line = agent.write(message, ProtocolJson::write);
         assertThat(read(line)).isEqualTo(message);
         return line;
     }
 
     private FromAgent read(String line) {
-        return orchestrator.read(line, json -> AgentJson.read(json, FromAgent.class));
+        return orchestrator.read(line, json -> ProtocolJson.read(json, FromAgent.class));
     }
 }

@@ -160,7 +160,7 @@ class StorageGuardsTest {
         var world = new AgentWorld()
                 .stopped(directory(true, false))
                 .told(lead(2).withHistory(
-                                Optional.of(RecordedHistory.of(new Timeline(2), GivenUp.nothing(AgentWorld.SYSTEM)))))
+                                Optional.of(new RecordedHistory(new Timeline(2), Optional.empty(), Optional.empty(), Optional.of(GivenUp.nothing(AgentWorld.SYSTEM)), Optional.empty()))))
                 .runs(Duration.ofSeconds(10));
 
         assertThat(world.works()).isEmpty();

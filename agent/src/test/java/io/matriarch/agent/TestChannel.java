@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import java.io.BufferedReader;
@@ -61,7 +62,7 @@ final class TestChannel implements AutoCloseable {
                 StandardCharsets.UTF_8));
         try {
             for (var line = in.readLine(); line != null; line = in.readLine()) {
-                heard.add(Optional.of(AgentJson.read(line, FromAgent.class)));
+                heard.add(Optional.of(ProtocolJson.read(line, FromAgent.class)));
             }
         } catch (IOException closed) {
             // The end, as any other.
@@ -78,7 +79,7 @@ final class TestChannel implements AutoCloseable {
     }
 
     TestChannel say(ToAgent message) throws IOException {
-        return say(AgentJson.write(message) + "\n");
+        return say(ProtocolJson.write(message) + "\n");
     }
 
     TestChannel say(String text) throws IOException {

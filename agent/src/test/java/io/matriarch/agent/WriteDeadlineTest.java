@@ -12,6 +12,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
@@ -334,7 +335,7 @@ class WriteDeadlineTest {
     void theStateFileKeepsTheWaiver() {
         for (var world : List.of(quorumPrimary(), onlyMember())) {
             assertThat(world.onDisk.waiver()).isPresent();
-            assertThat(AgentJson.read(AgentJson.write(world.onDisk), Pledge.class))
+            assertThat(ProtocolJson.read(ProtocolJson.write(world.onDisk), Pledge.class))
                     .isEqualTo(world.onDisk);
         }
     }

@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,13 +79,7 @@ final class ApplyWaitTest {
                 new ClusterRegistered(name, settings, START),
                 new InstanceAdded(primary, START),
                 new InstanceAdded(standby, START),
-                new BootstrapCompleted(
-                        new OperationId("op-7"),
-                        new Epoch(1),
-                        primary.id(),
-                        new SystemIdentifier("7268616322854375442"),
-                        new Timeline(1),
-                        START)));
+                new BootstrapCompleted(new OperationId("op-7"), new Epoch(1), primary.id(), new SystemIdentifier("7268616322854375442"), new Timeline(1), START, Optional.empty())));
         api.clusters.show(
                 CLUSTER,
                 TestApi.row(primary.id(), "10.10.10.11", "leader", "running"),

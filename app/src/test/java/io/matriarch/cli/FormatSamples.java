@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.matriarch.agent.AgentJson;
 import io.matriarch.agent.Pledge;
 import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.persistence.serialization.EventManifests;
 import io.matriarch.persistence.serialization.JournalCodec;
@@ -110,7 +110,7 @@ final class FormatSamples {
         }
         for (var entry : entries(agentFile(format))) {
             var type = Objects.requireNonNull(AGENT_TYPES.get(entry.get("type").asText()));
-            message(type, AgentJson.read(entry.get("value").toString(), type), keepAll);
+            message(type, ProtocolJson.read(entry.get("value").toString(), type), keepAll);
         }
     }
 
@@ -182,7 +182,7 @@ final class FormatSamples {
     }
 
     private void message(Class<?> type, Object value, boolean always) {
-        var json = AgentJson.write(value);
+        var json = ProtocolJson.write(value);
         if (isNew(type.getSimpleName(), json) || always) {
             agent.add("{\"type\":\"%s\",\"value\":%s}".formatted(type.getSimpleName(), json));
         }

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.access.TokenText;
-import io.matriarch.agent.AgentJson;
 import io.matriarch.agent.Pledge;
 import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.internal.access.RoleCatalog;
 import io.matriarch.cli.internal.shell.Shell;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.internal.EtcdConnection;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.journal.JournalConfig;
@@ -174,7 +174,7 @@ final class ReleasedFormatsTest {
                 .filter(each -> each.contains("frozen at its write deadline"))
                 .findFirst()
                 .orElseThrow();
-        var report = AgentJson.read(JSON.readTree(line).get("value").toString(), AgentReport.class);
+        var report = ProtocolJson.read(JSON.readTree(line).get("value").toString(), AgentReport.class);
 
         assertThat(FrozenPrimary.isShownBy(report.postgres())).isTrue();
     }
@@ -193,7 +193,7 @@ final class ReleasedFormatsTest {
     }
 
     static void assertLosesNothing(String json, Class<?> type) throws IOException {
-        var again = AgentJson.write(AgentJson.read(json, type));
+        var again = ProtocolJson.write(ProtocolJson.read(json, type));
         assertThat(values("", JSON.readTree(again)))
                 .containsAll(values("", JSON.readTree(json)).toList());
     }

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.matriarch.agent.AgentJson;
 import io.matriarch.agent.Pledge;
 import io.matriarch.agent.internal.access.RoleCatalog;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.DeciderKeys;
 import io.matriarch.lease.DeciderView;
 import io.matriarch.lease.EpochRecord;
@@ -141,14 +141,14 @@ final class ReleasedLabsTest {
         assertLosesNothing(etcd.get(DECIDER.orders()).asText(), AgentOrders.class);
         assertLosesNothing(etcd.get(DECIDER.report(CLUSTER.instance(1))).asText(), MemberReport.class);
 
-        var end = AgentJson.read(head, DeciderView.Head.class);
+        var end = ProtocolJson.read(head, DeciderView.Head.class);
         var state = DeciderKeys.parseBase(etcd.get(DECIDER.base()).asText())
                 .orElseThrow()
                 .state();
         for (var number = 1; number <= end.entries(); number++) {
             var text = etcd.get(DECIDER.entry(number)).asText();
             var entry = DeciderKeys.parseEntry(text).orElseThrow();
-            assertThat(ReleasedFormatsTest.values("", JSON.readTree(AgentJson.write(entry))))
+            assertThat(ReleasedFormatsTest.values("", JSON.readTree(ProtocolJson.write(entry))))
                     .containsAll(ReleasedFormatsTest.values("", JSON.readTree(text))
                             .filter(value -> !value.startsWith(".events[].event = "))
                             .toList());
@@ -167,7 +167,7 @@ final class ReleasedLabsTest {
     @Test
     void theSettingsOfTheLastReleaseKeepTheirMarks() throws IOException {
         var node = lab(5).resolve("node");
-        var settings = AgentJson.read(Files.readString(node.resolve("agent/config.json")), AgentConfig.class)
+        var settings = ProtocolJson.read(Files.readString(node.resolve("agent/config.json")), AgentConfig.class)
                 .settings();
 
         assertThat(node.resolve("data/postgresql.conf")).content().contains(settings.parameterMark());

@@ -18,6 +18,7 @@ import io.matriarch.http.TestApi;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.internal.site.SiteRole;
@@ -253,10 +254,7 @@ final class SiteCommandsTest {
                 return clusters.accepted(name, null);
             }
             return command.dryRun()
-                    ? CompletableFuture.completedStage(((CommandAnswer.Accepted) CommandAnswer.preview(
-                                    clusters.sequence(name),
-                                    new Decision.Accepted(Optional.of(SWITCH), List.of(events))))
-                            .destroying(List.of()))
+                    ? CompletableFuture.completedStage(preview(name, events))
                     : clusters.accepted(name, SWITCH, events);
         });
     }
@@ -291,5 +289,12 @@ final class SiteCommandsTest {
             Optional.ofNullable(atEachRest.poll()).ifPresent(Runnable::run);
         });
         return new Result(Main.run(shell, line.split(" ", -1)), out.toString(), err.toString());
+    }
+
+    private CommandAnswer preview(ClusterName name, ClusterEvent... events) {
+        var plain = (CommandAnswer.Accepted) CommandAnswer.preview(
+                clusters.sequence(name), new Decision.Accepted(Optional.of(SWITCH), List.of(events)));
+        return new CommandAnswer.Accepted(
+                plain.operation(), plain.events(), plain.sequence(), plain.warning(), Optional.of(List.of()), plain.plan());
     }
 }

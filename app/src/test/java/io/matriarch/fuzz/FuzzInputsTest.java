@@ -3,11 +3,11 @@ package io.matriarch.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.matriarch.agent.AgentJson;
 import io.matriarch.agent.postgres.ControlFuzzer;
 import io.matriarch.agent.postgres.WalFuzzer;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.simulator.fault.PlanFile;
@@ -56,10 +56,10 @@ final class FuzzInputsTest {
             assertThat(PlanFile.load(file)).isInstanceOf(PlanReading.Read.class);
         }
         for (var file : inputs("messages", "seed-to")) {
-            assertThat(AgentJson.read(Files.readString(file), ToAgent.class)).isNotNull();
+            assertThat(ProtocolJson.read(Files.readString(file), ToAgent.class)).isNotNull();
         }
         for (var file : inputs("messages", "seed-from")) {
-            assertThat(AgentJson.read(Files.readString(file), FromAgent.class)).isNotNull();
+            assertThat(ProtocolJson.read(Files.readString(file), FromAgent.class)).isNotNull();
         }
     }
 

@@ -1,6 +1,6 @@
 package io.matriarch.fuzz;
 
-import io.matriarch.agent.AgentJson;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,7 @@ public final class MessagesFuzzer {
     private static <T> void read(String line, Class<T> type) {
         T message;
         try {
-            message = AgentJson.read(line, type);
+            message = ProtocolJson.read(line, type);
         } catch (IllegalArgumentException refused) {
             return;
         }
@@ -27,8 +27,8 @@ public final class MessagesFuzzer {
     }
 
     static <T> void requireRoundTrip(T value, Class<T> type) {
-        var line = AgentJson.write(value);
-        if (line.contains("\n") || !AgentJson.read(line, type).equals(value)) {
+        var line = ProtocolJson.write(value);
+        if (line.contains("\n") || !ProtocolJson.read(line, type).equals(value)) {
             throw new AssertionError("changed by writing and reading: " + line);
         }
     }

@@ -8,6 +8,7 @@ import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
 import io.matriarch.persistence.journal.JournalConfig;
+import io.matriarch.persistence.secret.KeyTransfer;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -169,9 +171,9 @@ final class HooksAndZonesSystemIT {
         lab.orchestrator().kill();
         var journal = JournalConfig.inFile(FILES.orchestrator().resolve("journal"));
         var backup = new BackupFile(directory.resolve("backup"));
-        backup.write(out -> JournalCopy.backup(journal, out, Progress.NONE), false, Progress.NONE);
+        backup.create(out -> JournalCopy.backup(journal, out, Progress.NONE), false, Progress.NONE);
         Files.delete(FILES.orchestrator().resolve("journal.mv.db"));
-        JournalCopy.restore(backup, journal, Progress.NONE);
+        JournalCopy.restore(backup, journal, new KeyTransfer(Optional.empty(), journal.keyFile().path(), new SecureRandom()), Progress.NONE);
         receiver.hang(false);
         lab.orchestrator().start();
 

@@ -3,10 +3,10 @@ package io.matriarch.simulator;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.AgentJson;
 import io.matriarch.installation.OrchestratorProcess;
 import io.matriarch.installation.Time;
 import io.matriarch.installation.Workplace;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.PasswordChange;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -282,7 +282,7 @@ final class RotateSystemIT {
     }
 
     private static AgentConfig config(LabHost host) {
-        return AgentJson.read(read(FILES.node(host.instance()).resolve("agent/config.json")), AgentConfig.class);
+        return ProtocolJson.read(read(FILES.node(host.instance()).resolve("agent/config.json")), AgentConfig.class);
     }
 
     private static String login(LabHost host, String role, Map<String, String> passwords) {

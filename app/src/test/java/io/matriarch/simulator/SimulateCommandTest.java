@@ -133,7 +133,8 @@ class SimulateCommandTest {
 
     @Test
     void runsTheCorpus() {
-        var plan = StoredPlan.of(17, new FaultPlan(3, List.of())).named("two-leaders", "once there were two");
+        var plain = StoredPlan.of(17, new FaultPlan(3, List.of()));
+        var plan = new StoredPlan(Optional.of("two-leaders"), Optional.of("once there were two"), plain.profile(), plain.seed(), plain.rto(), plain.rpoBytes(), plain.plan(), plain.workload());
         corpus.add(plan);
         assertThat(simulate("--corpus")).isZero();
         assertThat(out).contains("PASS: 1 plan, 0 failed");

@@ -78,19 +78,6 @@ public sealed interface CommandAnswer {
             return new Accepted(operation, events, sequence, Optional.of(text), destroys, plan);
         }
 
-        /** The same with {@code more} at the end of the list of what it would destroy. */
-        public Accepted destroying(List<Destruction> more) {
-            var all = new ArrayList<>(destroys.orElse(List.of()));
-            all.addAll(more);
-            return new Accepted(
-                    operation,
-                    events,
-                    sequence,
-                    warning,
-                    Optional.of(all.stream().distinct().toList()),
-                    plan);
-        }
-
         /** The same with that plan, whose warnings and, in a dry run, destructions also fill the fields of their own. */
         public Accepted planned(Plan made, boolean dryRun) {
             return new Accepted(

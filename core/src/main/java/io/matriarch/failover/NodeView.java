@@ -25,7 +25,6 @@ import java.util.Optional;
  * @param report the last that came, also after the channel was lost
  * @param reportedAt when it came
  * @param lastEnd where its WAL ended when it last said so: a server that is coming up says nothing of it, and has lost nothing
- * @param trail where its WAL ended of late, oldest first
  * @param stoppedSince since when its reports say, one after the other, that no process of PostgreSQL is left
  * @param lastWellAt when it was last seen accepting writes under a lease
  * @param lastHeldAt when it was last seen holding the leader key as a standby, which is all that the leader of a standby cluster does
@@ -40,7 +39,6 @@ public record NodeView(
         Optional<AgentReport> report,
         Optional<Instant> reportedAt,
         Optional<Lsn> lastEnd,
-        List<Mark> trail,
         Optional<Instant> stoppedSince,
         Optional<Instant> lastWellAt,
         Optional<Instant> lastHeldAt,
@@ -50,44 +48,8 @@ public record NodeView(
         Changes changes)
         implements NodeViewBuilder.With {
 
-    /** How many marks a trail has, and how far apart they are at least: together they reach back for more than a second. */
-    private static final int MARKS = 4;
-
-    private static final Duration BETWEEN_MARKS = Duration.ofMillis(300);
-
     /** Bytes of WAL that a server applies within about a second. */
     private static final long APPLIED_SOON = 64L << 20;
-
-    /** Where the WAL ended that it had when it reported. */
-    public record Mark(Instant at, Lsn end) {}
-
-    /** Of an instance in which no change has been seen. */
-    public NodeView(
-            Contact contact,
-            Optional<AgentReport> report,
-            Optional<Instant> reportedAt,
-            Optional<Lsn> lastEnd,
-            List<Mark> trail,
-            Optional<Instant> stoppedSince,
-            Optional<Instant> lastWellAt,
-            Optional<Instant> lastHeldAt,
-            Optional<Instant> streamingSeenAt,
-            Optional<Instant> fencedAt,
-            Optional<String> step) {
-        this(
-                contact,
-                report,
-                reportedAt,
-                lastEnd,
-                trail,
-                stoppedSince,
-                lastWellAt,
-                lastHeldAt,
-                streamingSeenAt,
-                fencedAt,
-                step,
-                Changes.NONE);
-    }
 
     /** Nothing was heard of it. */
     public static NodeView unseen(Instant since) {
@@ -96,13 +58,13 @@ public record NodeView(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                List.of(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Changes.NONE);
     }
 
     public NodeView attached(Instant at) {
@@ -127,10 +89,6 @@ public record NodeView(
                 Optional.of(next),
                 Optional.of(at),
                 next.postgres().position().or(() -> lastEnd),
-                next.postgres()
-                        .position()
-                        .map(end -> further(new Mark(at, end)))
-                        .orElse(trail),
                 next.postgres().isStopped() ? stoppedSince.or(() -> Optional.of(at)) : Optional.empty(),
                 next.servesWrites() ? Optional.of(at) : lastWellAt,
                 next.holdsAsStandby() ? Optional.of(at) : lastHeldAt,
@@ -138,15 +96,6 @@ public record NodeView(
                 fencedAt,
                 step,
                 changes.after(report, lastEnd, next, at));
-    }
-
-    private List<Mark> further(Mark mark) {
-        if (!trail.isEmpty() && mark.at().isBefore(trail.getLast().at().plus(BETWEEN_MARKS))) {
-            return trail;
-        }
-        var next = new ArrayList<>(trail.subList(Math.max(0, trail.size() - MARKS + 1), trail.size()));
-        next.add(mark);
-        return Collections.unmodifiableList(next);
     }
 
     public NodeView streaming(Instant at) {

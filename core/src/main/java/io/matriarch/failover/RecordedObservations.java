@@ -175,7 +175,6 @@ public final class RecordedObservations {
                                 .orElse(report)),
                 node.reportedAt(),
                 node.lastEnd(),
-                List.of(),
                 node.stoppedSince(),
                 node.lastWellAt(),
                 Optional.empty(),

@@ -63,18 +63,6 @@ public record Timings(
         return of(ClusterSettings.defaults().withBounds(rto, ClusterSettings.DEFAULT_RPO_BYTES));
     }
 
-    /** With a primary that may stall for as long as a lease lasts. */
-    public Timings(
-            LeaseTimings lease,
-            Duration silence,
-            Duration standbySilence,
-            Duration evidenceWait,
-            Duration promotion,
-            Duration demotion,
-            Duration restart) {
-        this(lease, silence, standbySilence, evidenceWait, promotion, demotion, restart, lease.ttl());
-    }
-
     /** How long a process or a disk may be late before that is reported or written to the journal: 7 s at the default {@code pg_rto}. */
     public Duration tolerance() {
         return Duration.ofMillis(lease.ttl().toMillis() * 7 / 10);

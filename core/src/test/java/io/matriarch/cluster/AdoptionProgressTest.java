@@ -88,7 +88,7 @@ final class AdoptionProgressTest {
                         "the leader key is held by pg-test-2 at etcd revision 9");
         assertThat(Assignments.of(state, instance(2)))
                 .contains(new Assignment.Lead(FOURTH, false, Optional.of(SYSTEM), Optional.empty(), Optional.empty())
-                        .withHistory(Optional.of(RecordedHistory.of(new Timeline(4), GivenUp.nothing(SYSTEM)))));
+                        .withHistory(Optional.of(new RecordedHistory(new Timeline(4), Optional.empty(), Optional.empty(), Optional.of(GivenUp.nothing(SYSTEM)), Optional.empty()))));
         assertThat(state.replacesUntil()).contains(now);
     }
 

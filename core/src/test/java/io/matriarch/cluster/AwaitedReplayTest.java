@@ -168,7 +168,7 @@ class AwaitedReplayTest {
 
     private void replay(int seq, Startup startup, ClientsReport clients) {
         var server = scene.seen().node(Scene.instance(seq)).postgres().orElseThrow();
-        scene.report(seq, server.with(new Replay(false, Optional.empty(), Optional.of(startup))), Optional.empty())
+        scene.report(seq, server.withReplay(Optional.of(new Replay(false, Optional.empty(), Optional.of(startup)))), Optional.empty())
                 .withClients(seq, clients);
     }
 

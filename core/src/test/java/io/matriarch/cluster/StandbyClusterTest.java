@@ -242,7 +242,7 @@ class StandbyClusterTest {
         scene.happened(new InstanceAdded(
                         new InstanceSpec(instance(4), new NodeAddress("10.10.10.14"), DeclaredRole.REPLICA),
                         scene.now()))
-                .happened(new InstanceJoined(instance(4), new Timeline(1), "streams", scene.now()));
+                .happened(new InstanceJoined(instance(4), new Timeline(1), "streams", Optional.empty(), Optional.empty(), scene.now()));
         scene.attached(4)
                 .standbyAt(4, "0/4000000")
                 .standbyAt(2, "0/3000000")

@@ -111,9 +111,9 @@ public final class Scene {
         events.add(new ClusterRegistered(CLUSTER, declaration().settings(), at));
         declaration().instances().forEach(instance -> events.add(new InstanceAdded(instance, at)));
         events.add(new BootstrapStarted(bootstrap, new Epoch(1), instance(1), at));
-        events.add(new BootstrapCompleted(bootstrap, new Epoch(1), instance(1), SYSTEM, new Timeline(1), at));
-        events.add(new InstanceJoined(instance(2), new Timeline(1), "streams", at));
-        events.add(new InstanceJoined(instance(3), new Timeline(1), "streams", at));
+        events.add(new BootstrapCompleted(bootstrap, new Epoch(1), instance(1), SYSTEM, new Timeline(1), at, Optional.empty()));
+        events.add(new InstanceJoined(instance(2), new Timeline(1), "streams", Optional.empty(), Optional.empty(), at));
+        events.add(new InstanceJoined(instance(3), new Timeline(1), "streams", Optional.empty(), Optional.empty(), at));
         return events;
     }
 

@@ -28,9 +28,7 @@ public interface LeaderLease extends AutoCloseable {
     Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration patience);
 
     /** Calls of other protocols over the same connections; empty where there is no real etcd. */
-    default Optional<EtcdCaller> caller() {
-        return Optional.empty();
-    }
+    Optional<EtcdCaller> caller();
 
     /** Records other standbys for the epoch that is held by {@code lease}, if the record is still the one that was seen. */
     Recording recordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision, Duration patience);
@@ -40,9 +38,7 @@ public interface LeaderLease extends AutoCloseable {
      *
      * @return whether etcd has confirmed it; if not, either value may be on record
      */
-    default boolean recordLag(LeaseHandle lease, boolean ahead, Duration patience) {
-        return false;
-    }
+    boolean recordLag(LeaseHandle lease, boolean ahead, Duration patience);
 
     /** Looks whether this instance still holds the key by {@code lease}, and refreshes it: how a restarted agent resumes. */
     Renewal resume(LeaseHandle lease, Duration patience);
@@ -72,12 +68,10 @@ public interface LeaderLease extends AutoCloseable {
     Optional<SortedMap<String, String>> shown(List<String> names, Duration patience);
 
     /** How full etcd is; empty when it does not say. */
-    default Optional<EtcdSpace> space(Duration patience) {
-        return Optional.empty();
-    }
+    Optional<EtcdSpace> space(Duration patience);
 
     /** Lets etcd forget all history before that revision. Best effort. */
-    default void compact(long revision, Duration patience) {}
+    void compact(long revision, Duration patience);
 
     @Override
     void close();
@@ -205,5 +199,5 @@ public interface LeaderLease extends AutoCloseable {
             SortedMap<String, String> clusterKeys) {}
 
     /** Takes the members' names from the cluster's latest settings. This instance's own never changes. */
-    default void configure(ClusterSettings settings) {}
+    void configure(ClusterSettings settings);
 }

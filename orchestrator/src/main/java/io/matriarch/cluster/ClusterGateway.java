@@ -23,54 +23,32 @@ public interface ClusterGateway {
     /** Carries out a command, or refuses it; fails with a TimeoutException when the cluster does not answer. */
     CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command);
 
-    /** The same for a caller, whom a gateway with a journal records with the command's events. */
-    default CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command, Attribution by) {
-        return execute(cluster, command);
-    }
-
-    /** The same for a caller who waits only for the time that is {@code left}. A gateway with actors begins no command after that. */
-    default CompletionStage<CommandAnswer> execute(
-            ClusterName cluster, ClusterCommand command, Attribution by, Supplier<Duration> left) {
-        return execute(cluster, command, by);
-    }
+    /** The same for a caller, who is recorded with the command's events and waits only for the time that is {@code left}. No command begins after that. */
+    CompletionStage<CommandAnswer> execute(
+            ClusterName cluster, ClusterCommand command, Attribution by, Supplier<Duration> left);
 
     /** A cluster as it is now; empty when there is none of that name. */
     CompletionStage<Optional<ClusterView>> view(ClusterName cluster);
 
-    /** What of the inside of the leader somebody has changed by hand; says so when it cannot be asked in time. */
-    CompletionStage<DriftReport> drift(ClusterName cluster);
-
-    /** The same, with the OIDs of those of {@code drops} that exist. */
-    default CompletionStage<DriftReport> drift(ClusterName cluster, List<CatalogObject> drops) {
-        return drift(cluster);
-    }
+    /** What of the inside of the leader somebody has changed by hand, with the OIDs of those of {@code drops} that exist; says so when it cannot be asked in time. */
+    CompletionStage<DriftReport> drift(ClusterName cluster, List<CatalogObject> drops);
 
     /**
      * The backup repositories of one host; says so when it cannot be asked in time.
      *
      * @param archivesFirst whether a primary is to archive its current WAL segment before
+     * @param query present if it is read for one restore
      */
-    default CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst) {
-        return CompletableFuture.completedStage(Catalog.unknown("this gateway does not read repositories"));
-    }
-
-    /** The same for one restore. */
-    default CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
-        return catalog(instance, archivesFirst);
-    }
+    CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query);
 
     /** Has the poolers of one member renew their server connections; says so when it does not confirm that in time. */
-    default CompletionStage<Reconnection> reconnect(InstanceId instance) {
-        return CompletableFuture.completedStage(Reconnection.unknown("this gateway reaches no agent"));
-    }
+    CompletionStage<Reconnection> reconnect(InstanceId instance);
 
     /** All managed clusters, by name; fails when one does not answer. */
     CompletionStage<List<ClusterView>> all();
 
     /** The same with the removed clusters, whose data may still be on their hosts. */
-    default CompletionStage<List<ClusterView>> allWithRemoved() {
-        return all();
-    }
+    CompletionStage<List<ClusterView>> allWithRemoved();
 
     /** Every cluster that has been heard of, and the answer of each for itself; empty from one that is managed no longer. */
     CompletionStage<SortedMap<ClusterName, CompletionStage<Optional<ClusterView>>>> each();

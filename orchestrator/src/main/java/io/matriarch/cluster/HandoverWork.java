@@ -8,9 +8,6 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface HandoverWork {
 
-    /** For an actor without access to hosts. */
-    HandoverWork NONE = (_, done) -> done.accept(new Outcome.Failed("this server cannot adopt or release clusters"));
-
     /** Begins the current step of the handover in {@code state} and returns; {@code done} is called exactly once, from any thread. */
     void perform(ClusterState state, Consumer<Outcome> done);
 }

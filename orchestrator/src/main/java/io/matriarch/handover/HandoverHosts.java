@@ -19,5 +19,5 @@ public interface HandoverHosts {
     void installAgent(NodeProfile host);
 
     /** Writes there the programs that answer health checks between an agent and Patroni. */
-    default void storeStandIn(NodeProfile host) {}
+    void storeStandIn(NodeProfile host);
 }

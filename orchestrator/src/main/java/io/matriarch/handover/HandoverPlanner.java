@@ -13,28 +13,6 @@ import java.util.SortedMap;
 /** Examines hosts before a handover, and changes nothing. Calls block, and throw a {@link HandoverFailure} with all that stands in the way. */
 public interface HandoverPlanner {
 
-    /** For a server without access to hosts. */
-    HandoverPlanner NONE = new HandoverPlanner() {
-        @Override
-        public Description describe(Servers servers) {
-            throw unavailable();
-        }
-
-        @Override
-        public Adoption adoption(ClusterSpec spec, SortedMap<String, Secret> declaredPasswords) {
-            throw unavailable();
-        }
-
-        @Override
-        public List<String> release(ClusterState state, boolean toPatroni) {
-            throw unavailable();
-        }
-
-        private HandoverFailure unavailable() {
-            return new HandoverFailure(List.of("this server cannot adopt or release clusters"));
-        }
-    };
-
     /** @param name for the cluster; by default Patroni's scope */
     record Servers(List<NodeAddress> addresses, int port, Optional<ClusterName> name) {}
 
@@ -62,5 +40,5 @@ public interface HandoverPlanner {
     List<String> release(ClusterState state, boolean toPatroni);
 
     /** Fails unless the external etcd of {@code spec} lets {@code access} read its leader key. */
-    default void checkEtcd(ClusterSpec spec, EtcdAccess access) {}
+    void checkEtcd(ClusterSpec spec, EtcdAccess access);
 }

@@ -11,6 +11,4 @@ import java.util.Optional;
  * @param endpoint absent for plain HTTP
  */
 public record ApiTls(Optional<CertificateAuthority> authority, Optional<TlsEndpoint> endpoint) {
-
-    public static final ApiTls NONE = new ApiTls(Optional.empty(), Optional.empty());
 }

@@ -34,36 +34,4 @@ public record HttpPorts(
         Optional<RepositoryHosts> repositories,
         Optional<EtcdChanges> etcdChanges,
         Optional<HostAccess> hosts) {
-
-    /** Without the maintenance of hosts. */
-    public HttpPorts(
-            ClusterGateway gateway,
-            EventLog log,
-            EventFeed feed,
-            SecretStore secrets,
-            EtcdChoice etcd,
-            BooleanSupplier ready,
-            InstantSource clock,
-            IdempotencyKeys keys,
-            AccessPorts access,
-            ApiTls tls,
-            HandoverPlanner handovers,
-            Optional<RepositoryHosts> repositories,
-            Optional<EtcdChanges> etcdChanges) {
-        this(
-                gateway,
-                log,
-                feed,
-                secrets,
-                etcd,
-                ready,
-                clock,
-                keys,
-                access,
-                tls,
-                handovers,
-                repositories,
-                etcdChanges,
-                Optional.empty());
-    }
 }

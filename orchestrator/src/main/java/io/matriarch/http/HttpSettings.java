@@ -17,9 +17,6 @@ import java.util.Optional;
  */
 public record HttpSettings(String host, int port, Optional<Secret> token, boolean tls, List<String> names) {
 
-    /** Where a server listens when nobody says otherwise. */
-    public static final int DEFAULT_PORT = 7400;
-
     public HttpSettings {
         Require.that(port >= 0 && port <= 65_535, "port %s is not in 0 to 65535", port);
         Require.that(token.filter(secret -> secret.value().isBlank()).isEmpty(), "the token of the HTTP API is empty");
@@ -27,11 +24,6 @@ public record HttpSettings(String host, int port, Optional<Secret> token, boolea
                 token.isPresent() || isLoopback(host),
                 "the HTTP API would listen on %s without authentication; set matriarch.http.token, or listen on 127.0.0.1",
                 host);
-    }
-
-    /** For plain HTTP. */
-    public HttpSettings(String host, int port, Optional<Secret> token) {
-        this(host, port, token, false, List.of());
     }
 
     /** Whether {@code host} can be reached from this machine only; a name other than localhost is never looked up. */

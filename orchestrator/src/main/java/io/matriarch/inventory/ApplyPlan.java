@@ -52,11 +52,6 @@ public record ApplyPlan(List<PlanStep> steps) {
         steps = List.copyOf(steps);
     }
 
-    /** Whether applying would change anything, apart from passwords. */
-    public boolean changesAnything() {
-        return steps.stream().anyMatch(PlanStep::changes);
-    }
-
     /** What came of planning. */
     public sealed interface Outcome {
 

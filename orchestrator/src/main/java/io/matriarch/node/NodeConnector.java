@@ -16,16 +16,14 @@ public interface NodeConnector {
     Link open(NodeProfile profile, Consumer<LinkEvent> listener);
 
     /** As {@link #open}, for an agent that has been silent for a while: if a signal has stopped it, it is replaced after {@code patience}. */
-    default Link reopen(NodeProfile profile, Duration patience, Consumer<LinkEvent> listener) {
-        return open(profile, listener);
-    }
+    Link reopen(NodeProfile profile, Duration patience, Consumer<LinkEvent> listener);
 
     /**
      * Finds out whether the host's kernel answers a TCP handshake.
      *
      * @param listener hears false when it has not within {@code patience}; nothing from a connector that cannot find out
      */
-    default void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener) {}
+    void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener);
 
     /**
      * Logs in and kills the agent and PostgreSQL with every process of it.
@@ -35,7 +33,7 @@ public interface NodeConnector {
     void fence(NodeProfile profile, Consumer<FenceOutcome> listener);
 
     /** Whether the links of a cluster go first while many wait to be opened. */
-    default void prefer(ClusterName cluster, boolean preferred) {}
+    void prefer(ClusterName cluster, boolean preferred);
 
     /** A channel to an agent. */
     interface Link {

@@ -221,12 +221,6 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
      * @param random for the jitter of the back-off; its own for each supervisor, where runs are to be repeated
      * @param parent hears the news, in the supervisor's turn
      */
-    public static Behavior<Command> create(
-            NodeProfile profile, NodeConnector connector, RandomGenerator random, Consumer<NodeNews> parent) {
-        return reportingTo(profile, connector, random, parent::accept);
-    }
-
-    /** The same for a parent that takes heartbeats directly. */
     public static Behavior<Command> reportingTo(
             NodeProfile profile, NodeConnector connector, RandomGenerator random, NewsListener parent) {
         Map<String, String> mdc = new TreeMap<>();

@@ -103,11 +103,6 @@ public final class SystemPasswords {
                 .ifPresent(other -> secrets.put(cluster, PREVIOUS, other));
     }
 
-    /** @param names of {@link #SUPERUSER} and {@link #REPLICATOR}, those whose passwords the inventory has */
-    public void recordDeclared(ClusterName cluster, Collection<String> names) {
-        secrets.put(cluster, DECLARED, declaration(names));
-    }
-
     /** The value of {@link #DECLARED}. */
     public static Secret declaration(Collection<String> names) {
         return new Secret(String.join(" ", names));

@@ -97,14 +97,10 @@ public final class Orchestrator implements AutoCloseable {
     /**
      * Starts a node, and blocks until it answers. Clusters may still be recovering, which {@code /readyz} tells.
      *
+     * @param etcdFiles reads {@code matriarch.etcd} again
      * @throws io.matriarch.persistence.journal.JournalException when the journal cannot be opened
      * @throws IllegalStateException when a part does not start, with the reason
      */
-    public static Orchestrator start(OrchestratorSettings settings, List<Webhook> webhooks) {
-        return start(settings, webhooks, settings.installation()::etcd);
-    }
-
-    /** @param etcdFiles reads {@code matriarch.etcd} again */
     static Orchestrator start(OrchestratorSettings settings, List<Webhook> webhooks, Supplier<EtcdChoice> etcdFiles) {
         var orchestrator = new Orchestrator();
         try {

@@ -36,10 +36,6 @@ final class AgentConfigs {
     private final ConfigurationGuard guard;
     private final BiFunction<ClusterName, ClusterSettings, EtcdConnection> etcds;
 
-    AgentConfigs(AgentInstallation installation, SecretStore secrets, ConfigurationGuard guard) {
-        this(installation, secrets, guard, new EtcdSettings(installation::etcd, secrets)::declared);
-    }
-
     AgentConfigs(
             AgentInstallation installation,
             SecretStore secrets,

@@ -44,10 +44,4 @@ public record AgentInstallation(
             Duration startPatience) {
         this(baseDirectory, jar, javaHome, binDirectory, etcd, startPatience, Optional.empty());
     }
-
-    /** With Java and PostgreSQL to be found on the nodes, and 30 s for an agent to start. */
-    public static AgentInstallation of(String baseDirectory, Path jar, EtcdChoice etcd) {
-        return new AgentInstallation(
-                baseDirectory, jar, Optional.empty(), Optional.empty(), etcd, Duration.ofSeconds(30));
-    }
 }

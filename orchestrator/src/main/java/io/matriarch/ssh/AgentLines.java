@@ -1,6 +1,6 @@
 package io.matriarch.ssh;
 
-import io.matriarch.agent.AgentJson;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
@@ -31,10 +31,10 @@ final class AgentLines {
      * @throws IllegalArgumentException when it is no message of an agent
      */
     static FromAgent read(byte[] line, ReportDeltas deltas) {
-        return deltas.read(new String(line, StandardCharsets.UTF_8), json -> AgentJson.read(json, FromAgent.class));
+        return deltas.read(new String(line, StandardCharsets.UTF_8), json -> ProtocolJson.read(json, FromAgent.class));
     }
 
     private static byte[] bytes(Object document) {
-        return (AgentJson.write(document) + "\n").getBytes(StandardCharsets.UTF_8);
+        return (ProtocolJson.write(document) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 }

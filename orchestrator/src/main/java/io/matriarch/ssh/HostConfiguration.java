@@ -1,6 +1,6 @@
 package io.matriarch.ssh;
 
-import io.matriarch.agent.AgentJson;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -38,7 +38,7 @@ record HostConfiguration(AgentConfig config, Instant modifiedAt) {
         try {
             return answer.value("config")
                     .map(json -> new HostConfiguration(
-                            AgentJson.read(json, AgentConfig.class),
+                            ProtocolJson.read(json, AgentConfig.class),
                             Instant.ofEpochSecond(
                                     Long.parseLong(answer.value("modified").orElse("0")))));
         } catch (IllegalArgumentException damaged) {

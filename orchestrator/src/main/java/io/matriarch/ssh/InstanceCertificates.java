@@ -1,6 +1,6 @@
 package io.matriarch.ssh;
 
-import io.matriarch.agent.AgentJson;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -160,23 +160,23 @@ final class InstanceCertificates {
 
     private ClusterTls read(ClusterName name) {
         return secrets.get(name, OF_CLUSTER)
-                .map(json -> AgentJson.read(json.value(), ClusterTls.class))
+                .map(json -> ProtocolJson.read(json.value(), ClusterTls.class))
                 .orElse(ClusterTls.NONE);
     }
 
     private void write(ClusterName name, ClusterTls before, ClusterTls after) {
         if (!after.equals(before)) {
-            secrets.put(name, OF_CLUSTER, new Secret(AgentJson.write(after)));
+            secrets.put(name, OF_CLUSTER, new Secret(ProtocolJson.write(after)));
             revisions.merge(name, 1L, Long::sum);
         }
     }
 
     private Optional<Stored> stored(InstanceId instance) {
-        return secrets.get(instance.cluster(), name(instance)).map(json -> AgentJson.read(json.value(), Stored.class));
+        return secrets.get(instance.cluster(), name(instance)).map(json -> ProtocolJson.read(json.value(), Stored.class));
     }
 
     private void store(InstanceId instance, Stored stored) {
-        secrets.put(instance.cluster(), name(instance), new Secret(AgentJson.write(stored)));
+        secrets.put(instance.cluster(), name(instance), new Secret(ProtocolJson.write(stored)));
     }
 
     private static String name(InstanceId instance) {

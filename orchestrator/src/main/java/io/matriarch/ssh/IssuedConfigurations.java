@@ -1,6 +1,6 @@
 package io.matriarch.ssh;
 
-import io.matriarch.agent.AgentJson;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
@@ -43,7 +43,7 @@ final class IssuedConfigurations {
      * @param removed makes it a new issue, so that an older journal does not start a removed instance again
      */
     AgentConfig issue(AgentConfig config, NodeProfile profile, boolean removed) {
-        var digest = digest(AgentJson.write(config) + removed);
+        var digest = digest(ProtocolJson.write(config) + removed);
         var last = last(config.instance());
         if (last.isPresent() && last.get().digest().equals(digest)) {
             return config.issued(last.get().at());

@@ -18,9 +18,6 @@ import java.util.Optional;
  */
 public record TlsSettings(Optional<OwnCa> own, Optional<Path> alsoTrusted, Duration validity) {
 
-    public static final TlsSettings DEFAULTS =
-            new TlsSettings(Optional.empty(), Optional.empty(), CertificateAuthority.DEFAULT_VALIDITY);
-
     private static final String BUILT_IN = "ca";
     private static final String KEY_BEGINS = "-----BEGIN PRIVATE KEY-----";
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.failover.Timings;
 import io.matriarch.inventory.Inventories;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
@@ -28,6 +29,7 @@ import io.matriarch.protocol.spec.DatabaseDetails.LocaleProvider;
 import io.matriarch.protocol.spec.RoleDetails;
 import io.matriarch.protocol.spec.RoleDetails.Grant;
 import io.matriarch.protocol.spec.RoleSpec;
+import io.matriarch.testing.Roles;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -51,7 +53,7 @@ class AgentJsonTest {
                 Optional.empty(),
                 List.of("http://127.0.0.1:2379"),
                 Timings.of(Duration.ofSeconds(30)).lease(),
-                ClusterSettings.defaults().withRoles(List.of(RoleSpec.login(new RoleName("app"), 1))),
+                ClusterSettings.defaults().withRoles(List.of(Roles.login(new RoleName("app"), 1))),
                 List.of(new Member(INSTANCE, ADDRESS)),
                 new Secret("one"),
                 new Secret("two"),
@@ -73,7 +75,7 @@ class AgentJsonTest {
                         new ToAgent.Perform(operation, new Epoch(3), ToAgent.Work.RESTART),
                         new ToAgent.RequestReport(),
                         new ToAgent.Retire(true)))
-                .allSatisfy(message -> assertThat(AgentJson.read(AgentJson.write(message), ToAgent.class))
+                .allSatisfy(message -> assertThat(ProtocolJson.read(ProtocolJson.write(message), ToAgent.class))
                         .isEqualTo(message));
     }
 
@@ -90,7 +92,7 @@ class AgentJsonTest {
                 .spec()
                 .settings()
                 .datedAt(Instant.parse("2026-01-02T03:04:05.678901234Z"));
-        var there = AgentJson.read(AgentJson.write(settings), ClusterSettings.class);
+        var there = ProtocolJson.read(ProtocolJson.write(settings), ClusterSettings.class);
         assertThat(there.contentsMark()).isEqualTo(settings.contentsMark());
         assertThat(ClusterSettings.defaults().contentsMark()).isNotEqualTo(settings.contentsMark());
     }
@@ -127,7 +129,7 @@ class AgentJsonTest {
                         new FromAgent.Reported(report),
                         new FromAgent.StaleEpoch(new Epoch(1), new Epoch(2)),
                         new FromAgent.Rejected(Optional.of(operation), "no")))
-                .allSatisfy(message -> assertThat(AgentJson.read(AgentJson.write(message), FromAgent.class))
+                .allSatisfy(message -> assertThat(ProtocolJson.read(ProtocolJson.write(message), FromAgent.class))
                         .isEqualTo(message));
     }
 
@@ -141,17 +143,17 @@ class AgentJsonTest {
                 Optional.of(List.of(
                         new Grant(new RoleName("team"), Optional.of(true), Optional.empty(), Optional.of(false)))));
 
-        assertThat(AgentJson.read(AgentJson.write(details), RoleDetails.class)).isEqualTo(details);
-        assertThat(AgentJson.read("{\"parameters\":{}}", RoleDetails.class)).isEqualTo(RoleDetails.NONE);
-        assertThat(AgentJson.read("{\"parameters\":{},\"extensionSchemas\":{}}", DatabaseDetails.class))
+        assertThat(ProtocolJson.read(ProtocolJson.write(details), RoleDetails.class)).isEqualTo(details);
+        assertThat(ProtocolJson.read("{\"parameters\":{}}", RoleDetails.class)).isEqualTo(RoleDetails.NONE);
+        assertThat(ProtocolJson.read("{\"parameters\":{},\"extensionSchemas\":{}}", DatabaseDetails.class))
                 .isEqualTo(DatabaseDetails.NONE);
-        assertThat(AgentJson.read("{\"kind\":\"ICU\",\"locale\":\"en\"}", LocaleProvider.class))
+        assertThat(ProtocolJson.read("{\"kind\":\"ICU\",\"locale\":\"en\"}", LocaleProvider.class))
                 .isEqualTo(new LocaleProvider(LocaleProvider.Kind.ICU, Optional.of("en"), Optional.empty()));
     }
 
     @Test
     void doesNotQuoteWhatItCannotRead() {
-        assertThatThrownBy(() -> AgentJson.read(
+        assertThatThrownBy(() -> ProtocolJson.read(
                         "{\"type\":\"configure\",\"config\":{\"postgresPassword\":hush}}", ToAgent.class))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageNotContaining("hush")
@@ -160,16 +162,16 @@ class AgentJsonTest {
 
     @Test
     void refusesAMessageThatLacksAPart() {
-        assertThatThrownBy(() -> AgentJson.read("{\"type\":\"assign\"}", ToAgent.class))
+        assertThatThrownBy(() -> ProtocolJson.read("{\"type\":\"assign\"}", ToAgent.class))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> AgentJson.read("{\"type\":\"nonsense\"}", ToAgent.class))
+        assertThatThrownBy(() -> ProtocolJson.read("{\"type\":\"nonsense\"}", ToAgent.class))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> AgentJson.read("null", ToAgent.class)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> ProtocolJson.read("null", ToAgent.class)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void takesAnAbsentOptionForNone() {
-        assertThat(AgentJson.read("{\"type\":\"rejected\",\"reason\":\"no\"}", FromAgent.class))
+        assertThat(ProtocolJson.read("{\"type\":\"rejected\",\"reason\":\"no\"}", FromAgent.class))
                 .isEqualTo(new FromAgent.Rejected(Optional.empty(), "no"));
     }
 }

@@ -444,7 +444,7 @@ class ClusterActorTest {
                 new RandomIds(),
                 instance -> RandomGenerator.of("L64X128MixRandom"),
                 Optional.empty(),
-                HandoverWork.NONE);
+                (_, done) -> done.accept(new HandoverProgress.Outcome.Failed("no hosts in this test")));
         return kit.spawn(ClusterActor.create(
                 CLUSTER, PersistenceId.ofUniqueId(PERSISTENCE_ID), surroundings, SiteCourier.Clusters.NONE));
     }

@@ -55,7 +55,7 @@ class LookAtTheJournalTest {
                 new RandomIds(),
                 instance -> RandomGenerator.of("L64X128MixRandom"),
                 Optional.empty(),
-                HandoverWork.NONE);
+                (_, done) -> done.accept(new HandoverProgress.Outcome.Failed("no hosts in this test")));
         var cluster = kit.spawn(ClusterActor.create(
                 CLUSTER, PersistenceId.ofUniqueId("cluster|pg-test"), surroundings, SiteCourier.Clusters.NONE));
         hear(cluster);

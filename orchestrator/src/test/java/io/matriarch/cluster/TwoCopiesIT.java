@@ -88,7 +88,7 @@ class TwoCopiesIT {
                 new RandomIds(),
                 instance -> RandomGenerator.of("L64X128MixRandom"),
                 Optional.empty(),
-                HandoverWork.NONE);
+                (_, done) -> done.accept(new HandoverProgress.Outcome.Failed("no hosts in this test")));
         var persistenceId = PersistenceId.of(PersistenceIds.CLUSTER_ENTITY, CLUSTER.value());
         return kit.spawn(ClusterActor.create(CLUSTER, persistenceId, surroundings, SiteCourier.Clusters.NONE));
     }

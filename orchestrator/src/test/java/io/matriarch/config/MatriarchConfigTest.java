@@ -17,6 +17,7 @@ import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.testing.TestAuthority;
+import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,7 +68,7 @@ class MatriarchConfigTest {
                                 new Listen("127.0.0.1", 25520),
                                 List.of(),
                                 ClusterSettings.defaults().namespace()),
-                        TlsSettings.DEFAULTS,
+                        new TlsSettings(Optional.empty(), Optional.empty(), CertificateAuthority.DEFAULT_VALIDITY),
                         List.of()));
     }
 
@@ -195,7 +196,7 @@ class MatriarchConfigTest {
                                 new Listen("10.1.0.5", 25520),
                                 List.of(new Listen("10.1.0.5", 25520), new Listen("10.1.0.6", 25520)),
                                 ClusterSettings.defaults().namespace()),
-                        TlsSettings.DEFAULTS,
+                        new TlsSettings(Optional.empty(), Optional.empty(), CertificateAuthority.DEFAULT_VALIDITY),
                         List.of()));
         assertThat(ConfigLoader.load(file, NO_ENVIRONMENT))
                 .isInstanceOfSatisfying(

@@ -36,4 +36,7 @@ final class HostsTest implements HandoverHosts {
 
     @Override
     public void installAgent(NodeProfile host) {}
+
+    @Override
+    public void storeStandIn(NodeProfile host) {}
 }

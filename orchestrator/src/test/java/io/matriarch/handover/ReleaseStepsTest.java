@@ -116,4 +116,7 @@ final class ReleaseStepsTest implements HandoverHosts, EtcdCaller {
 
     @Override
     public void installAgent(NodeProfile host) {}
+
+    @Override
+    public void storeStandIn(NodeProfile host) {}
 }

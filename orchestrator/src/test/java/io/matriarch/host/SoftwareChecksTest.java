@@ -22,6 +22,7 @@ import io.matriarch.protocol.spec.InstanceSpec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class SoftwareChecksTest {
@@ -54,8 +55,7 @@ final class SoftwareChecksTest {
                 .evolve(new ClusterRegistered(PG, ClusterSettings.defaults(), at))
                 .evolve(new InstanceAdded(new InstanceSpec(one, HOSTS.getFirst().address(), DeclaredRole.PRIMARY), at))
                 .evolve(new BootstrapStarted(operation, new Epoch(1), one, at))
-                .evolve(new BootstrapCompleted(
-                        operation, new Epoch(1), one, new SystemIdentifier("1"), new Timeline(1), at))
+                .evolve(new BootstrapCompleted(operation, new Epoch(1), one, new SystemIdentifier("1"), new Timeline(1), at, Optional.empty()))
                 .evolve(new HostSoftwareChanged(one, Software.of(List.of("missing|extension hstore")), at));
         assertThat(warnings(Map.of(PG, state), "2.36")).isEqualTo("WARNING software: pg-1 lacks the extension hstore");
     }

@@ -1,6 +1,7 @@
 package io.matriarch.http;
 
 import io.matriarch.handover.HandoverPlanner;
+import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.spec.ClusterSpec;
@@ -24,4 +25,7 @@ final class FakePlanner implements HandoverPlanner {
     public List<String> release(ClusterState state, boolean toPatroni) {
         return List.of("a note");
     }
+
+    @Override
+    public void checkEtcd(ClusterSpec spec, EtcdAccess access) {}
 }

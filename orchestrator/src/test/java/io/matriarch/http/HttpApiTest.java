@@ -22,6 +22,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -407,10 +408,10 @@ class HttpApiTest {
 
     @Test
     void listensToEverybodyOnlyWithAToken() {
-        assertThatThrownBy(() -> new HttpSettings("0.0.0.0", 7400, Optional.empty()))
+        assertThatThrownBy(() -> new HttpSettings("0.0.0.0", 7400, Optional.empty(), false, List.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("matriarch.http.token");
-        assertThat(new HttpSettings("::1", 7400, Optional.empty()).port()).isEqualTo(7400);
+        assertThat(new HttpSettings("::1", 7400, Optional.empty(), false, List.of()).port()).isEqualTo(7400);
     }
 
     @Test

@@ -63,7 +63,7 @@ final class OpenApiDocument {
         var token = components.putObject("securitySchemes").putObject("token");
         token.put("type", "http").put("scheme", "bearer").put("description", TOKEN);
         var parameters = components.putObject("parameters");
-        Parameters.SHARED.forEach(parameter -> parameters.set(key(parameter), parameter(parameter)));
+        RouteRules.SHARED_PARAMETERS.forEach(parameter -> parameters.set(key(parameter), parameter(parameter)));
         var responses = components.putObject("responses");
         errors.forEach(status -> responses.set("Problem" + status, response(RouteRules.problem(status))));
         components.putObject("schemas").setAll(schemas.named());
@@ -87,7 +87,7 @@ final class OpenApiDocument {
             operation
                     .withArrayProperty("parameters")
                     .add(
-                            Parameters.SHARED.contains(parameter)
+                            RouteRules.SHARED_PARAMETERS.contains(parameter)
                                     ? reference("parameters/" + key(parameter))
                                     : parameter(parameter));
         }

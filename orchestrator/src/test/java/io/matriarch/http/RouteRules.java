@@ -16,6 +16,22 @@ import java.util.stream.Stream;
 /** The parameters and errors that a route has by its kind, added to those of its {@link io.matriarch.http.internal.route.Contract}. */
 final class RouteRules {
 
+    /** The document describes these once, and refers to them. */
+    static final List<Parameter> SHARED_PARAMETERS = List.of(
+            Parameters.CLUSTER,
+            Parameters.INSTANCE,
+            Parameters.IF_MATCH,
+            Parameters.IDEMPOTENCY_KEY,
+            Parameters.FROM,
+            Parameters.DELETE_DATA,
+            Parameters.SINCE,
+            Parameters.UNTIL,
+            Parameters.CANDIDATE,
+            Parameters.REASON,
+            Parameters.NO_TERMINATE,
+            Parameters.DRY_RUN,
+            Parameters.AGREED);
+
     private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
 
     private RouteRules() {}
@@ -38,7 +54,7 @@ final class RouteRules {
     }
 
     private static Parameter inPath(Route route, String name) {
-        return Stream.concat(route.contract().parameters().stream(), Parameters.SHARED.stream())
+        return Stream.concat(route.contract().parameters().stream(), SHARED_PARAMETERS.stream())
                 .filter(parameter -> parameter.place() == Parameter.Place.PATH
                         && parameter.name().equals(name))
                 .findFirst()
@@ -72,7 +88,7 @@ final class RouteRules {
     }
 
     static Reply problem(int status) {
-        var content = new Reply.Content(Problem.MEDIA_TYPE, Problem.class, false);
+        var content = new Reply.Content("application/problem+json", Problem.class, false);
         var reply = new Reply(status, meaning(status), List.of(content), List.of());
         return status == 429 || status == 503
                 ? reply.withHeaders(Parameter.header("Retry-After", int.class, ""))

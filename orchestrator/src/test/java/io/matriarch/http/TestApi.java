@@ -11,7 +11,6 @@ import io.matriarch.lease.EtcdChoice;
 import io.matriarch.persistence.audit.AuditLog;
 import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.persistence.journal.IdempotencyKeys;
-import io.matriarch.persistence.journal.MemoryIdempotencyKeys;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
@@ -100,7 +99,7 @@ public final class TestApi implements AutoCloseable {
         InstantSource clock = () -> now;
         server = HttpApi.start(
                         system,
-                        new HttpSettings("127.0.0.1", 0, token),
+                        new HttpSettings("127.0.0.1", 0, token, false, List.of()),
                         out -> journal.writeTo(out),
                         new HttpPorts(
                                 clusters,
@@ -111,7 +110,7 @@ public final class TestApi implements AutoCloseable {
                                 () -> ready,
                                 clock,
                                 keys,
-                                new AccessPorts(tokens, AuditLog.EMPTY),
+                                new AccessPorts(tokens, _ -> _ -> {}),
                                 new ApiTls(Optional.of(CA), Optional.empty()),
                                 new FakePlanner(),
                                 Optional.of((_, _, _, _) -> CompletableFuture.completedStage(repository)),
@@ -147,13 +146,7 @@ public final class TestApi implements AutoCloseable {
                 new InstanceAdded(new InstanceSpec(ONE, new NodeAddress("10.0.0.1"), DeclaredRole.PRIMARY), START),
                 new InstanceAdded(new InstanceSpec(TWO, new NodeAddress("10.0.0.2"), DeclaredRole.REPLICA), START),
                 new BootstrapStarted(bootstrap, new Epoch(1), ONE, START.plusSeconds(1)),
-                new BootstrapCompleted(
-                        bootstrap,
-                        new Epoch(1),
-                        ONE,
-                        new SystemIdentifier("7268616322854375442"),
-                        new Timeline(1),
-                        START.plusSeconds(5)));
+                new BootstrapCompleted(bootstrap, new Epoch(1), ONE, new SystemIdentifier("7268616322854375442"), new Timeline(1), START.plusSeconds(5), Optional.empty()));
         clusters.show(CLUSTER, row(ONE, "10.0.0.1", "leader", "running"), row(TWO, "10.0.0.2", "replica", "streaming"));
         return this;
     }

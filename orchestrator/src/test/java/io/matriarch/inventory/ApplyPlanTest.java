@@ -58,7 +58,7 @@ public class ApplyPlanTest {
         var plan = plan(ordersWith(), Map.of(ORDERS, running(ordersWith())));
 
         assertThat(plan.steps()).containsExactly(new PlanStep.Unchanged(ORDERS));
-        assertThat(plan.changesAnything()).isFalse();
+        assertThat(plan.steps()).noneMatch(PlanStep::changes);
     }
 
     @Test
@@ -343,13 +343,7 @@ public class ApplyPlanTest {
         for (var instance : spec.instances()) {
             state = state.evolve(new InstanceAdded(instance, T0));
         }
-        return state.evolve(new BootstrapCompleted(
-                OPERATION,
-                new Epoch(1),
-                spec.declaredPrimary().id(),
-                new SystemIdentifier("7268616322854375442"),
-                new Timeline(1),
-                T0));
+        return state.evolve(new BootstrapCompleted(OPERATION, new Epoch(1), spec.declaredPrimary().id(), new SystemIdentifier("7268616322854375442"), new Timeline(1), T0, Optional.empty()));
     }
 
     private static ClusterSpec spec(String text) {

@@ -2,6 +2,7 @@ package io.matriarch.node;
 
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -80,4 +81,12 @@ final class FakeConnector implements NodeConnector {
             closed = true;
         }
     }
+
+    @Override
+    public Link reopen(NodeProfile profile, Duration patience, Consumer<LinkEvent> listener) {
+        return open(profile, listener);
+    }
+
+    @Override
+    public void prefer(ClusterName cluster, boolean preferred) {}
 }

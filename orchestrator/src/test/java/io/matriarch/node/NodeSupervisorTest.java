@@ -52,7 +52,7 @@ class NodeSupervisorTest {
     private final TestProbe<NodeNews> parent = kit.createTestProbe(NodeNews.class);
     private final FakeConnector world = new FakeConnector();
     private final ActorRef<NodeSupervisor.Command> supervisor =
-            kit.spawn(NodeSupervisor.create(profile("10.0.0.1"), world, SHORTEST, parent.ref()::tell));
+            kit.spawn(NodeSupervisor.reportingTo(profile("10.0.0.1"), world, SHORTEST, parent.ref()::tell));
 
     @AfterEach
     void stop() {
@@ -146,7 +146,7 @@ class NodeSupervisorTest {
 
         attached(1);
         supervisor.tell(new NodeSupervisor.FindDrift(List.of(), asker.getRef()));
-        Eventually.asserting(LIMIT, () -> assertThat(link(1).sent).containsExactly(new ToAgent.FindDrift(1)));
+        Eventually.asserting(LIMIT, () -> assertThat(link(1).sent).containsExactly(new ToAgent.FindDrift(1, Optional.empty())));
         var found = new DriftReport(List.of("role app: CREATE ROLE"), Optional.empty());
         link(1).say(new FromAgent.DriftFound(1, found));
         asker.expectMessage(found);

@@ -94,7 +94,7 @@ class SystemPasswordsTest {
         secrets.put(CLUSTER, "postgres", new Secret("x".repeat(32)));
         assertThat(passwords.declared(CLUSTER)).containsExactly("replicator");
 
-        passwords.recordDeclared(CLUSTER, List.of());
+        secrets.put(CLUSTER, SystemPasswords.DECLARED, SystemPasswords.declaration(List.of()));
         assertThat(passwords.declared(CLUSTER)).isEmpty();
     }
 

@@ -62,7 +62,7 @@ class OrchestratorTest {
                 }
                 """.formatted(httpPort, clusterPort, directory, file, file));
         var loaded = (ConfigReading.Loaded) ConfigLoader.load(config, Map.of());
-        return catchThrowable(() -> Orchestrator.start(
-                Server.settings(loaded.config(), new ShippedAgent(file, Optional.empty())), List.of()));
+        var settings = Server.settings(loaded.config(), new ShippedAgent(file, Optional.empty()));
+        return catchThrowable(() -> Orchestrator.start(settings, List.of(), settings.installation()::etcd));
     }
 }

@@ -17,6 +17,7 @@ import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.secret.InstallationSecrets;
 import io.matriarch.persistence.secret.JdbcSecretStore;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.TlsEndpoint;
 import io.matriarch.tls.TlsSettings;
 import java.io.IOException;
@@ -71,7 +72,7 @@ class PeerTlsIT {
         var settings = Server.settings(config, new ShippedAgent(empty, Optional.empty()));
         var stored = new HashMap<String, Secret>();
         InstallationSecrets secrets = (name, create) -> stored.computeIfAbsent(name, _ -> create.get());
-        var authority = TlsSettings.DEFAULTS.authority(secrets, Instant.now(), random);
+        var authority = new TlsSettings(Optional.empty(), Optional.empty(), CertificateAuthority.DEFAULT_VALIDITY).authority(secrets, Instant.now(), random);
         var member = PeerTls.setup(authority, secrets, "127.0.0.1", random);
         try (var journal = JournalDatabase.open(settings.journal())) {
             var store = new JdbcSecretStore(journal.dataSource(), random);
@@ -85,7 +86,7 @@ class PeerTlsIT {
                 "another journal",
                         peer("tls-tcp", PeerTls.setup(authority, (_, create) -> create.get(), "127.0.0.1", random)));
 
-        try (var _ = Orchestrator.start(settings, List.of())) {
+        try (var _ = Orchestrator.start(settings, List.of(), settings.installation()::etcd)) {
             var asked = new HashMap<String, CompletableFuture<Object>>();
             strangers.forEach((who, stranger) -> asked.put(who, identify(stranger, port)));
 

@@ -3,7 +3,7 @@ package io.matriarch.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.AgentJson;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.runtime.Pause;
 import io.matriarch.ssh.AgentChannel.Inbound;
@@ -198,7 +198,7 @@ class AgentChannelIT {
     }
 
     private static String line(String text) {
-        return AgentJson.write(message(text)) + "\n";
+        return ProtocolJson.write(message(text)) + "\n";
     }
 
     private static FromAgent message(String text) {

@@ -2,8 +2,9 @@ package io.matriarch.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.AgentJson;
+import io.matriarch.dcs.internal.EtcdSettings;
 import io.matriarch.failover.Timings;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretNames;
@@ -129,8 +130,8 @@ final class ConfigurationGuardTest {
 
     @Test
     void aFileOfAnEarlierReleaseIsReplacedOnlyIfTheJournalOnceDeclaredIt() {
-        var json = AgentJson.write(issue(secrets, OLD)).replaceFirst(",\"issuedAt\":\"[^\"]*\"", "");
-        var onHost = AgentJson.read(json, AgentConfig.class);
+        var json = ProtocolJson.write(issue(secrets, OLD)).replaceFirst(",\"issuedAt\":\"[^\"]*\"", "");
+        var onHost = ProtocolJson.read(json, AgentConfig.class);
         assertThat(onHost.issuedAt()).isEmpty();
 
         assertThat(inspecting(secrets, OLD, onHost).guard().allows(profile(FIRST, OLD), ASSIGN))
@@ -164,11 +165,11 @@ final class ConfigurationGuardTest {
                         new SecretRevisions(secrets).stage(CLUSTER, settings, declared, new TreeMap<>(), random))
                 .toList();
 
-        assertThat(AgentJson.write(issue(secrets, staged.get(1)))).contains("hunter2");
-        assertThat(AgentJson.write(issue(secrets, staged.get(0))))
+        assertThat(ProtocolJson.write(issue(secrets, staged.get(1)))).contains("hunter2");
+        assertThat(ProtocolJson.write(issue(secrets, staged.get(0))))
                 .as("an orchestrator that is behind")
                 .contains("hunter1");
-        assertThat(AgentJson.write(issue(secrets, staged.get(1))))
+        assertThat(ProtocolJson.write(issue(secrets, staged.get(1))))
                 .contains("hunter2")
                 .doesNotContain("secrets_revision");
     }
@@ -186,7 +187,7 @@ final class ConfigurationGuardTest {
 
     private AgentConfigs inspecting(SecretStore store, ClusterSettings settings, AgentConfig onHost) {
         var configs = configs(store);
-        var answer = new Answer(Optional.of(0), "modified 1\nconfig " + AgentJson.write(onHost) + "\n", "");
+        var answer = new Answer(Optional.of(0), "modified 1\nconfig " + ProtocolJson.write(onHost) + "\n", "");
         configs.guard().inspect(profile(FIRST, settings), HostConfiguration.of(answer));
         return configs;
     }
@@ -194,8 +195,9 @@ final class ConfigurationGuardTest {
     private AgentConfigs configs(SecretStore store) {
         var guard =
                 new ConfigurationGuard(store, (_, condition) -> history.stream().anyMatch(condition), () -> now);
-        return new AgentConfigs(
-                AgentInstallation.of("/pg", Path.of("agent.jar"), new EtcdChoice(List.of())), store, guard);
+        var installation = new AgentInstallation(
+                "/pg", Path.of("agent.jar"), Optional.empty(), Optional.empty(), new EtcdChoice(List.of()), Duration.ofSeconds(30));
+        return new AgentConfigs(installation, store, guard, new EtcdSettings(installation::etcd, store)::declared);
     }
 
     private static NewerConfiguration finding(AgentConfigs configs) {

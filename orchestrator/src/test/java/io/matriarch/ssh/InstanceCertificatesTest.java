@@ -2,9 +2,10 @@ package io.matriarch.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.AgentJson;
+import io.matriarch.dcs.internal.EtcdSettings;
 import io.matriarch.failover.Timings;
 import io.matriarch.inventory.Inventories;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretStore;
@@ -199,7 +200,7 @@ final class InstanceCertificatesTest {
     void aConfigurationSurvivesItsFileAndPrintsNoKey() {
         var config = configs.of(profile(1));
 
-        assertThat(AgentJson.read(AgentJson.write(config), AgentConfig.class)).isEqualTo(config);
+        assertThat(ProtocolJson.read(ProtocolJson.write(config), AgentConfig.class)).isEqualTo(config);
         assertThat(config.toString()).doesNotContain("PRIVATE KEY");
     }
 
@@ -257,8 +258,9 @@ final class InstanceCertificatesTest {
 
     private AgentConfigs orchestrator(CertificateAuthority authority) {
         var guard = new ConfigurationGuard(secrets, (_, _) -> true, () -> now, authority);
-        return new AgentConfigs(
-                AgentInstallation.of("/pg", Path.of("agent.jar"), new EtcdChoice(List.of())), secrets, guard);
+        var installation = new AgentInstallation(
+                "/pg", Path.of("agent.jar"), Optional.empty(), Optional.empty(), new EtcdChoice(List.of()), Duration.ofSeconds(30));
+        return new AgentConfigs(installation, secrets, guard, new EtcdSettings(installation::etcd, secrets)::declared);
     }
 
     private InstanceCertificates certificates() {

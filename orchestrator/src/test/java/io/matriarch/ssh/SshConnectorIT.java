@@ -22,6 +22,7 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.RoleSpec;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
+import io.matriarch.testing.Roles;
 import io.matriarch.testing.TestSshd;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,6 +38,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -632,7 +634,7 @@ class SshConnectorIT {
     private static NodeProfile profile(InstanceId instance, NodeAddress address, Map<String, String> named) {
         var settings = ClusterSettings.defaults()
                 .withNamed(new TreeMap<>(named))
-                .withRoles(List.of(RoleSpec.login(new RoleName("test"), 1)));
+                .withRoles(List.of(Roles.login(new RoleName("test"), 1)));
         return new NodeProfile(
                 instance,
                 address,
@@ -757,6 +759,30 @@ class SshConnectorIT {
         @Override
         public void forget(ClusterName cluster, long sequence) {
             secrets.clear();
+        }
+
+        @Override
+        public void putIfAbsent(ClusterName cluster, String name, Secret secret) {
+            if (get(cluster, name).isEmpty()) {
+                put(cluster, name, secret);
+            }
+        }
+
+        @Override
+        public void replace(ClusterName cluster, String name, Secret expected, Secret secret) {
+            if (get(cluster, name).filter(expected::equals).isPresent()) {
+                put(cluster, name, secret);
+            }
+        }
+
+        @Override
+        public void delete(ClusterName cluster, String name) {
+            secrets.remove(name);
+        }
+
+        @Override
+        public SortedMap<ClusterName, List<String>> names(String prefix) {
+            return new TreeMap<>();
         }
     }
 }

@@ -71,7 +71,7 @@ public final class Failures {
         var contents = new QuarantinedWal.Contents(
                 Lsn.parse("0/3008000"), Lsn.parse("0/4000000"), 12, List.of(first), Optional.of(last));
         var wal = new QuarantinedWal(directory, new Timeline(1), at, Optional.of(contents));
-        return new InstanceJoined(Scene.instance(1), new Timeline(2), "streams", Optional.of(wal), at);
+        return new InstanceJoined(Scene.instance(1), new Timeline(2), "streams", Optional.of(wal), Optional.empty(), at);
     }
 
     /** The whole journal of a scene that began with {@link Scene#aCluster}. */

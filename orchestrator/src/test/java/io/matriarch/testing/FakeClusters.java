@@ -10,6 +10,7 @@ import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.audit.EventLog.StateAt;
 import io.matriarch.persistence.journal.OrchestratorRegistry.Entry;
 import io.matriarch.persistence.projection.EventFeed;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.ContentsReport;
 import io.matriarch.protocol.agent.ContentsReport.Shortfall;
@@ -28,6 +29,9 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.drain.Reconnection;
+import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import java.time.Duration;
@@ -46,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** Clusters in memory: their journals, their rows, and answers to commands as a test lays them down. */
 public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
@@ -135,17 +140,6 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
     @Override
     public CompletionStage<Optional<ClusterView>> view(ClusterName cluster) {
         return CompletableFuture.completedStage(viewOf(cluster));
-    }
-
-    @Override
-    public CompletionStage<DriftReport> drift(ClusterName cluster) {
-        return CompletableFuture.completedStage(drift);
-    }
-
-    @Override
-    public CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst) {
-        return CompletableFuture.completedStage(
-                catalogs.getOrDefault(instance, Catalog.unknown("its agent is unreachable")));
     }
 
     /** Declares backups, and gives that host one that ended at {@code from}, with WAL for a day. */
@@ -280,14 +274,6 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
     }
 
     @Override
-    public synchronized StateAt at(ClusterName cluster, Instant time) {
-        var upTo = journals.getOrDefault(cluster, List.of()).stream()
-                .takeWhile(event -> !event.at().isAfter(time))
-                .count();
-        return at(cluster, upTo);
-    }
-
-    @Override
     public Source<Entry, NotUsed> from(ClusterName cluster, long fromSequence) {
         return Source.tick(Duration.ZERO, Duration.ofMillis(20), "look")
                 .statefulMapConcat(() -> {
@@ -299,5 +285,37 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
                     };
                 })
                 .mapMaterializedValue(cancellable -> NotUsed.getInstance());
+    }
+
+    @Override
+    public CompletionStage<CommandAnswer> execute(
+            ClusterName cluster, ClusterCommand command, Attribution by, Supplier<Duration> left) {
+        return execute(cluster, command);
+    }
+
+    @Override
+    public CompletionStage<DriftReport> drift(ClusterName cluster, List<CatalogObject> drops) {
+        return CompletableFuture.completedStage(drift);
+    }
+
+    @Override
+    public CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
+        return CompletableFuture.completedStage(
+                catalogs.getOrDefault(instance, Catalog.unknown("its agent is unreachable")));
+    }
+
+    @Override
+    public CompletionStage<Reconnection> reconnect(InstanceId instance) {
+        return CompletableFuture.completedStage(Reconnection.unknown("this gateway reaches no agent"));
+    }
+
+    @Override
+    public CompletionStage<List<ClusterView>> allWithRemoved() {
+        return all();
+    }
+
+    @Override
+    public Optional<StateAt> snapshot(ClusterName cluster, long sequence) {
+        return Optional.empty();
     }
 }

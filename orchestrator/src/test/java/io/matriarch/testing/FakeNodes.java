@@ -6,6 +6,7 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Duration;
@@ -92,4 +93,15 @@ public final class FakeNodes implements NodeConnector {
         Objects.requireNonNull(listeners.get(report.instance()), "nobody supervises " + report.instance())
                 .accept(new LinkEvent.Received(new FromAgent.Reported(report)));
     }
+
+    @Override
+    public Link reopen(NodeProfile profile, Duration patience, Consumer<LinkEvent> listener) {
+        return open(profile, listener);
+    }
+
+    @Override
+    public void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener) {}
+
+    @Override
+    public void prefer(ClusterName cluster, boolean preferred) {}
 }

@@ -1,7 +1,6 @@
 package io.matriarch.testing;
 
 import io.matriarch.persistence.journal.JournalException;
-import io.matriarch.persistence.token.MemoryTokenStore;
 import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.persistence.token.TokenStore;
 import io.matriarch.protocol.access.Attribution;

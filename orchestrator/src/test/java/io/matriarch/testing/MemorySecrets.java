@@ -68,4 +68,18 @@ public final class MemorySecrets implements SecretStore {
     private static String key(ClusterName cluster, String name) {
         return cluster + "/" + name;
     }
+
+    @Override
+    public void putIfAbsent(ClusterName cluster, String name, Secret secret) {
+        if (get(cluster, name).isEmpty()) {
+            put(cluster, name, secret);
+        }
+    }
+
+    @Override
+    public void replace(ClusterName cluster, String name, Secret expected, Secret secret) {
+        if (get(cluster, name).filter(expected::equals).isPresent()) {
+            put(cluster, name, secret);
+        }
+    }
 }

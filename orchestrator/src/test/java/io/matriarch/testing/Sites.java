@@ -66,7 +66,7 @@ public final class Sites {
             new ClusterRegistered(name, settings, at(0)),
             new InstanceAdded(spec(name).instances().getFirst(), at(0)),
             new BootstrapStarted(operation, new Epoch(1), name.instance(1), at(0)),
-            new BootstrapCompleted(operation, new Epoch(1), name.instance(1), system, new Timeline(1), at(0))
+            new BootstrapCompleted(operation, new Epoch(1), name.instance(1), system, new Timeline(1), at(0), Optional.empty())
         };
     }
 

@@ -10,6 +10,7 @@ import io.matriarch.persistence.backup.Progress;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.Statements;
+import io.matriarch.persistence.secret.KeyTransfer;
 import io.matriarch.persistence.serialization.EventManifests;
 import io.matriarch.persistence.serialization.JournalCodec;
 import io.matriarch.persistence.serialization.JournalSerializer;
@@ -24,6 +25,7 @@ import io.matriarch.testing.TestPostgres;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -164,7 +166,7 @@ class AccessTablesIT {
             kept = export(database.dataSource(), true);
         }
         var shared = empty(Kind.POSTGRESQL);
-        JournalCopy.migrate(h2, shared, Progress.NONE);
+        JournalCopy.migrate(h2, shared, keyOf(shared), Progress.NONE);
         var restored = restored(out -> JournalCopy.backup(shared, out, Progress.NONE));
 
         for (var copy : List.of(shared, restored)) {
@@ -207,8 +209,8 @@ class AccessTablesIT {
     private JournalConfig restored(BackupFile.Source backup) throws SQLException {
         var target = empty(Kind.H2);
         var file = new BackupFile(directory.resolve(files + ".bak"));
-        file.write(backup, false, Progress.NONE);
-        JournalCopy.restore(file, target, Progress.NONE);
+        file.create(backup, false, Progress.NONE);
+        JournalCopy.restore(file, target, keyOf(target), Progress.NONE);
         return target;
     }
 
@@ -251,5 +253,9 @@ class AccessTablesIT {
         return kind == Kind.H2
                 ? JournalConfig.inFile(directory.resolve("journal-" + files))
                 : new JournalConfig(postgres.newDatabase(), TestPostgres.USER, new Secret(TestPostgres.PASSWORD));
+    }
+
+    private static KeyTransfer keyOf(JournalConfig target) {
+        return new KeyTransfer(Optional.empty(), target.keyFile().path(), new SecureRandom());
     }
 }

@@ -11,6 +11,7 @@ import akka.persistence.query.PersistenceQuery;
 import akka.stream.javadsl.Sink;
 import io.matriarch.persistence.audit.EventLog.Entry;
 import io.matriarch.persistence.audit.JdbcEventLog;
+import io.matriarch.persistence.audit.ReplayIndex;
 import io.matriarch.persistence.audit.UnreadableEventException;
 import io.matriarch.persistence.audit.Verification;
 import io.matriarch.persistence.journal.JdbcJournalHead;
@@ -128,10 +129,10 @@ abstract class JournalContract {
             assertThat(log.read(CLUSTER, 3, 2)).containsExactly(new Entry(3, STORY.get(2)), new Entry(4, STORY.get(3)));
             assertThat(log.at(CLUSTER, 7).state()).isEqualTo(fold(7));
             assertThat(log.at(CLUSTER, 1_000).sequence()).isEqualTo(STORY.size());
-            assertThat(log.at(CLUSTER, STORY.get(12).at()).sequence()).isEqualTo(13);
-            assertThat(log.at(CLUSTER, SampleEvents.START.minusNanos(1)).sequence())
+            assertThat(new ReplayIndex(log).at(CLUSTER, STORY.get(12).at()).sequence()).isEqualTo(13);
+            assertThat(new ReplayIndex(log).at(CLUSTER, SampleEvents.START.minusNanos(1)).sequence())
                     .isZero();
-            assertThat(Verification.of(journal.state(actor), log)).isEqualTo(new Verification.Holds(STORY.size()));
+            assertThat(Verification.of(journal.state(actor), log.at(CLUSTER, STORY.size()))).isEqualTo(new Verification.Holds(STORY.size()));
         }
     }
 

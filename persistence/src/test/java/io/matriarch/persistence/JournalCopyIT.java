@@ -15,6 +15,7 @@ import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.persistence.journal.Transactions;
 import io.matriarch.persistence.projection.Subscriptions;
 import io.matriarch.persistence.secret.JdbcSecretStore;
+import io.matriarch.persistence.secret.KeyTransfer;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.persistence.token.JdbcTokenStore;
 import io.matriarch.persistence.token.StoredToken;
@@ -73,8 +74,7 @@ class JournalCopyIT {
             new JdbcAuditLog(running.database.dataSource()).export(true);
             new Subscriptions(running.database.dataSource()).register("webhook-pager", Instant.EPOCH);
             state = running.state(cluster);
-            backup.write(
-                    out -> JournalCopy.backup(running.database.dataSource(), out, Progress.NONE), false, Progress.NONE);
+            backup.create(out -> JournalCopy.backup(running.database.dataSource(), out, Progress.NONE), false, Progress.NONE);
         }
     }
 
@@ -86,16 +86,16 @@ class JournalCopyIT {
     @Test
     void anActorContinuesAfterAMigrationToPostgresqlAndARestoreFromThereToH2() throws Exception {
         var shared = empty("postgresql");
-        var migrated = JournalCopy.migrate(original, shared, Progress.NONE);
+        var migrated = JournalCopy.migrate(original, shared, keyOf(shared), Progress.NONE);
         assertThat(migrated.events()).containsExactly(Map.entry(CLUSTER, state.sequence()));
         assertThat(migrated.rows())
                 .containsKeys("event_journal", "event_tag", "snapshot", "matriarch_secret", "matriarch_offset")
                 .doesNotContainValue(0L);
 
         var file = new BackupFile(directory.resolve("shared.bak"));
-        file.write(out -> JournalCopy.backup(shared, out, Progress.NONE), false, Progress.NONE);
+        file.create(out -> JournalCopy.backup(shared, out, Progress.NONE), false, Progress.NONE);
         var single = empty("h2");
-        assertThat(JournalCopy.restore(file, single, Progress.NONE)).isEqualTo(migrated);
+        assertThat(JournalCopy.restore(file, single, keyOf(single), Progress.NONE)).isEqualTo(migrated);
 
         for (var copy : List.of(shared, single)) {
             try (var running = RunningJournal.start(copy)) {
@@ -113,7 +113,7 @@ class JournalCopyIT {
     @ValueSource(strings = {"h2", "postgresql"})
     void aBackupIsOfOneMomentAndBlocksNoWriter(String kind) throws Exception {
         var journal = empty(kind);
-        var before = JournalCopy.restore(backup, journal, Progress.NONE).rows();
+        var before = JournalCopy.restore(backup, journal, keyOf(journal), Progress.NONE).rows();
         try (var database = JournalDatabase.open(journal)) {
             var written = new AtomicLong();
             Progress writing = (_, _, _) -> {
@@ -126,7 +126,7 @@ class JournalCopyIT {
                 }
             };
             var rows = new BackupFile(directory.resolve(kind + ".bak"))
-                    .write(out -> JournalCopy.backup(database.dataSource(), out, writing), false, Progress.NONE);
+                    .create(out -> JournalCopy.backup(database.dataSource(), out, writing), false, Progress.NONE);
 
             assertThat(written).hasValue(5);
             assertThat(rows).isEqualTo(before);
@@ -141,7 +141,7 @@ class JournalCopyIT {
             secrets(database).put(CLUSTER, "postgres", new Secret("mine"));
         }
 
-        assertThatThrownBy(() -> JournalCopy.restore(backup, journal, Progress.NONE))
+        assertThatThrownBy(() -> JournalCopy.restore(backup, journal, keyOf(journal), Progress.NONE))
                 .hasMessageContainingAll(journal.url(), "not empty", "matriarch_secret", "nothing was changed");
 
         try (var database = JournalDatabase.open(journal)) {
@@ -154,7 +154,7 @@ class JournalCopyIT {
     @ValueSource(strings = {"h2", "postgresql"})
     void aCopyThatDoesNotReplayIsRolledBack(String kind) throws Exception {
         var source = empty("h2");
-        JournalCopy.restore(backup, source, Progress.NONE);
+        JournalCopy.restore(backup, source, keyOf(source), Progress.NONE);
         try (var database = JournalDatabase.open(source)) {
             execute(
                     database,
@@ -165,10 +165,10 @@ class JournalCopyIT {
         assertThatThrownBy(() -> JournalCopy.backup(source, OutputStream.nullOutputStream(), Progress.NONE))
                 .hasMessageContainingAll("could not be restored", "unknown.v1");
 
-        assertThatThrownBy(() -> JournalCopy.migrate(source, target, Progress.NONE))
+        assertThatThrownBy(() -> JournalCopy.migrate(source, target, keyOf(target), Progress.NONE))
                 .hasMessageContainingAll("unknown.v1", "nothing was changed");
 
-        assertThat(JournalCopy.restore(backup, target, Progress.NONE).events()).containsKey(CLUSTER);
+        assertThat(JournalCopy.restore(backup, target, keyOf(target), Progress.NONE).events()).containsKey(CLUSTER);
     }
 
     @Test
@@ -179,10 +179,10 @@ class JournalCopyIT {
             execute(database, "CREATE TABLE matriarch_later AS SELECT 1 AS id; CREATE TABLE of_others AS SELECT now()");
         }
 
-        assertThat(file.write(out -> JournalCopy.backup(journal, out, Progress.NONE), false, Progress.NONE))
+        assertThat(file.create(out -> JournalCopy.backup(journal, out, Progress.NONE), false, Progress.NONE).rows())
                 .containsEntry("matriarch_later", 1L)
                 .doesNotContainKey("of_others");
-        assertThatThrownBy(() -> JournalCopy.restore(file, empty("h2"), Progress.NONE))
+        assertThatThrownBy(() -> JournalCopy.restore(file, empty("h2"), keyOf(empty("h2")), Progress.NONE))
                 .hasMessageContaining("table matriarch_later");
     }
 
@@ -196,7 +196,7 @@ class JournalCopyIT {
             flipped[at] ^= 1;
             for (var content : List.of(flipped, Arrays.copyOf(bytes, at))) {
                 Files.write(damaged.path(), content);
-                assertThatThrownBy(() -> JournalCopy.restore(damaged, target, Progress.NONE))
+                assertThatThrownBy(() -> JournalCopy.restore(damaged, target, keyOf(target), Progress.NONE))
                         .isInstanceOf(JournalException.class)
                         .hasMessageStartingWith(damaged.path() + ": ");
             }
@@ -221,5 +221,9 @@ class JournalCopyIT {
                 return statement.execute(sql);
             }
         });
+    }
+
+    private static KeyTransfer keyOf(JournalConfig target) {
+        return new KeyTransfer(Optional.empty(), target.keyFile().path(), new SecureRandom());
     }
 }

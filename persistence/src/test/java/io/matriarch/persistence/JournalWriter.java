@@ -13,6 +13,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -92,8 +93,7 @@ final class JournalWriter implements AutoCloseable {
             var cluster = journal.cluster(SampleEvents.CLUSTER);
             // Ends with its parent, which reads what is printed.
             for (var event = 0; !System.out.checkError(); event++) {
-                var joined = new InstanceJoined(
-                        SampleEvents.CLUSTER.instance(event), new Timeline(1), "streams", SampleEvents.at(event));
+                var joined = new InstanceJoined(SampleEvents.CLUSTER.instance(event), new Timeline(1), "streams", Optional.empty(), Optional.empty(), SampleEvents.at(event));
                 System.out.println(journal.record(cluster, List.of(joined)) + ".");
             }
         }

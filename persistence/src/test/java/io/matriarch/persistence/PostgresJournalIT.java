@@ -10,6 +10,7 @@ import io.matriarch.persistence.backup.Progress;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.JournalException;
+import io.matriarch.persistence.secret.KeyTransfer;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -17,9 +18,11 @@ import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.testing.TestPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -132,7 +135,7 @@ class PostgresJournalIT extends JournalContract {
         }
         var target = emptyJournal();
 
-        var copied = JournalCopy.restore(new BackupFile(directory.resolve("backup")), target, Progress.NONE);
+        var copied = JournalCopy.restore(new BackupFile(directory.resolve("backup")), target, new KeyTransfer(Optional.empty(), target.keyFile().path(), new SecureRandom()), Progress.NONE);
 
         assertThat(copied.events()).containsEntry(CLUSTER, 3L);
         try (var journal = RunningJournal.start(target)) {

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,7 +126,7 @@ class ReplayBenchmark {
                     at);
         }
         return sequence % 2 == 0
-                ? new InstanceJoined(CLUSTER.instance(2), new Timeline(1), "streaming from the leader", at)
+                ? new InstanceJoined(CLUSTER.instance(2), new Timeline(1), "streaming from the leader", Optional.empty(), Optional.empty(), at)
                 : new InstanceLost(CLUSTER.instance(2), "its agent is unreachable", at);
     }
 }

@@ -178,9 +178,8 @@ public final class SampleEvents {
                 new InstanceAdded(spec(2, DeclaredRole.REPLICA), at(2)),
                 new InstanceAdded(spec(3, DeclaredRole.OFFLINE), at(3)),
                 new BootstrapStarted(operation(1), FIRST, ONE, at(4)),
-                new BootstrapCompleted(
-                        operation(1), FIRST, ONE, new SystemIdentifier("7268616322854375442"), new Timeline(1), at(5)),
-                new InstanceJoined(TWO, new Timeline(1), "streams from pg-test-1 and has caught up", at(6)),
+                new BootstrapCompleted(operation(1), FIRST, ONE, new SystemIdentifier("7268616322854375442"), new Timeline(1), at(5), Optional.empty()),
+                new InstanceJoined(TWO, new Timeline(1), "streams from pg-test-1 and has caught up", Optional.empty(), Optional.empty(), at(6)),
                 new InstanceLost(TWO, "it streams no more", at(7)),
                 new InstanceHealthChanged(TWO, Optional.of("replay stands still"), at(8)),
                 new InstanceRebuildRefused(InstanceId.parse("pg-test-9"), rebuild(Rebuild.Method.KEEP), at(8)),
@@ -562,8 +561,8 @@ public final class SampleEvents {
                 "UTF8",
                 "C",
                 new TreeMap<>(Map.of("work_mem", "16MB", "max_connections", "200")),
-                List.of(RoleSpec.login(owner, 1)),
-                List.of(DatabaseSpec.ownedBy(new DatabaseName("test"), owner)),
+                List.of(new RoleSpec(owner, 1, true, false, false, false, true, false, false, -1, List.of(), Optional.empty())),
+                List.of(new DatabaseSpec(new DatabaseName("test"), Optional.of(owner), Optional.empty(), Optional.empty(), Optional.empty(), -1, false, List.of(), List.of(), Optional.empty(), Optional.empty())),
                 List.of("http://10.10.10.2:2379"));
     }
 

@@ -39,7 +39,7 @@ public interface DeciderHost {
     }
 
     /** This agent has acquired the decider key. */
-    default void acquired(String why) {}
+    void acquired(String why);
 
     /** This agent does not hold the decider key any more. */
     default void ended(String why) {}

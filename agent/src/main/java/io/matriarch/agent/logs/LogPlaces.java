@@ -1,7 +1,7 @@
 package io.matriarch.agent.logs;
 
-import io.matriarch.agent.AgentJson;
 import io.matriarch.agent.logs.LogTail.Place;
+import io.matriarch.json.ProtocolJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class LogPlaces {
             if (Files.exists(file)) {
                 return new LogPlaces(
                         file,
-                        AgentJson.read(Files.readString(file), Notes.class).places());
+                        ProtocolJson.read(Files.readString(file), Notes.class).places());
             }
         } catch (IOException | IllegalArgumentException unreadable) {
             LOG.warn(
@@ -63,7 +63,7 @@ final class LogPlaces {
             return;
         }
         var whole = file.resolveSibling(file.getFileName() + ".new");
-        Files.writeString(whole, AgentJson.write(new Notes(places)));
+        Files.writeString(whole, ProtocolJson.write(new Notes(places)));
         Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         noted = new TreeMap<>(places);
     }

@@ -1,6 +1,6 @@
 package io.matriarch.agent.logs;
 
-import io.matriarch.agent.AgentJson;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.io.IOException;
@@ -75,7 +75,7 @@ record Loki(String endpoint, Map<String, String> headers) {
             var time = times.get(i);
             values.add(List.of("%d%09d".formatted(time.getEpochSecond(), time.getNano()), lines.get(i)));
         }
-        return AgentJson.write(new Push(List.of(new Stream(labels, values)))).getBytes(StandardCharsets.UTF_8);
+        return ProtocolJson.write(new Push(List.of(new Stream(labels, values)))).getBytes(StandardCharsets.UTF_8);
     }
 
     Answer push(byte[] body) {

@@ -31,15 +31,11 @@ public interface Backups {
     Outcome take(ServerSettings settings, BackupType type, Consumer<Progress> progress);
 
     /** Makes this cluster the owner of its repositories, and takes a full backup that expires nothing. */
-    default Outcome takeOver(ServerSettings settings, Consumer<Progress> progress) {
-        return new Outcome.Failed("this kind of repository cannot be taken over");
-    }
+    Outcome takeOver(ServerSettings settings, Consumer<Progress> progress);
 
     /** Deletes what that restore has made beside the data directory, if anything. */
-    default void discard(OperationId restore) {}
+    void discard(OperationId restore);
 
     /** Checks, drills and branches, and the watch for damage; empty where there are none. */
-    default Optional<IntegrityWork> integrity() {
-        return Optional.empty();
-    }
+    Optional<IntegrityWork> integrity();
 }

@@ -1,7 +1,7 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.postgres.Commands.Ran;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner.Ran;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import java.io.IOException;

@@ -106,11 +106,11 @@ final class InitDb {
             words.add("--no-data-checksums");
         }
         return switch (commands.run(words, LONGEST)) {
-            case Commands.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
-            case Commands.Ran.Exited exited -> new Outcome.Failed(exited.errors());
-            case Commands.Ran.TimedOut(var program) ->
+            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
+            case ProgramRunner.Ran.Exited exited -> new Outcome.Failed(exited.errors());
+            case ProgramRunner.Ran.TimedOut(var program) ->
                 new Outcome.TimedOut(program + " took more than " + Durations.text(LONGEST));
-            case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
+            case ProgramRunner.Ran.NotStarted(var why) -> new Outcome.Failed(why);
         };
     }
 }

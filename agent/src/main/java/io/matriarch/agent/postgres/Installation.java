@@ -117,7 +117,7 @@ final class Installation {
 
     /** The version is kept, because the configuration is also written while clients wait for a promotion. */
     private boolean poolerRenamesStatements() {
-        var version = pooler.or(() -> PoolerVersion.installed(new Commands(account, Path.of("/"))));
+        var version = pooler.or(() -> PoolerVersion.installed(new ProgramRunner(account, Path.of("/"))));
         pooler = version;
         return version.filter(PoolerVersion::tracksPreparedStatements).isPresent();
     }

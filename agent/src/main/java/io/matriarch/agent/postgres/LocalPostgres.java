@@ -513,11 +513,6 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     @Override
-    public DriftReport drift(Duration patience) {
-        return drift(patience, List.of());
-    }
-
-    @Override
     public DriftReport drift(Duration patience, List<CatalogObject> drops) {
         return declarations.drift(patience, drops);
     }

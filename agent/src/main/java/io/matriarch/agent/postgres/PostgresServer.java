@@ -98,10 +98,8 @@ public interface PostgresServer extends AutoCloseable {
      */
     Outcome promote(Duration patience);
 
-    /** The same, onto a timeline whose number is {@code least} or higher; a server that cannot choose it takes the next that it knows to be free. */
-    default Outcome promote(Duration patience, Timeline least) {
-        return promote(patience);
-    }
+    /** The same, onto a timeline whose number is {@code least} or higher. */
+    Outcome promote(Duration patience, Timeline least);
 
     /**
      * Fast shutdown, after which every process is gone; immediate, then killed, when {@code patience} runs out. A standby that
@@ -120,9 +118,7 @@ public interface PostgresServer extends AutoCloseable {
     Outcome kill();
 
     /** Whether no process of this data directory can run before it gets SIGCONT. */
-    default boolean isFrozen() {
-        return false;
-    }
+    boolean isFrozen();
 
     /** @param endsFile whether a cluster with an archive begins another WAL file, which has the last one archived */
     Outcome checkpoint(boolean endsFile);
@@ -151,20 +147,16 @@ public interface PostgresServer extends AutoCloseable {
     boolean adopt();
 
     /** Whether its configuration is known to have no synchronous set of quorum mode. Commits may still be held for {@code pg_rpo}. */
-    default boolean isAsync() {
-        return false;
-    }
+    boolean isAsync();
 
     /** While this is on, {@link #observe} corrects nothing that it finds. */
-    default void handsOff(boolean on) {}
+    void handsOff(boolean on);
 
     /** Called, from any thread, when the postmaster ends by itself or otherwise; before another is started, or not at all. */
     void onExit(Runnable listener);
 
     /** Which of its processes has ended the server, by its log. */
-    default Optional<String> exitCause() {
-        return Optional.empty();
-    }
+    Optional<String> exitCause();
 
     /** The end of the last valid WAL record on disk of a stopped server; empty when it cannot be told. */
     Optional<Lsn> endOfWal();
@@ -176,26 +168,19 @@ public interface PostgresServer extends AutoCloseable {
     Outcome converge();
 
     /** Gives a primary the order that its next {@link #converge} carries out. Does not block. */
-    default void order(ToAgent.ChangeCatalog order) {}
+    void order(ToAgent.ChangeCatalog order);
 
     /** The slots of these consumers may be dropped. Returns at once. */
-    default void order(ToAgent.StopConsumers order) {}
+    void order(ToAgent.StopConsumers order);
 
     /** The agent's present assignment. Returns at once. */
-    default void assigned(Assignment assignment) {}
+    void assigned(Assignment assignment);
 
     /** The oldest transactions of clients at the last observation, for people. */
-    default List<String> longTransactions() {
-        return List.of();
-    }
+    List<String> longTransactions();
 
-    /** What of that somebody has changed by hand on a primary since; changes nothing. */
-    DriftReport drift(Duration patience);
-
-    /** The same, with the OIDs of those of {@code drops} that exist. */
-    default DriftReport drift(Duration patience, List<CatalogObject> drops) {
-        return drift(patience);
-    }
+    /** What of that somebody has changed by hand on a primary since, with the OIDs of those of {@code drops} that exist; changes nothing. */
+    DriftReport drift(Duration patience, List<CatalogObject> drops);
 
     /**
      * Puts what {@link Backups#restore} has made under this operation in the place of a stopped server's data directory, which is kept
@@ -413,14 +398,10 @@ public interface PostgresServer extends AutoCloseable {
     }
 
     /** Checks and repairs of its WAL. */
-    default WalStorage storage() {
-        return WalStorage.UNCHECKED;
-    }
+    WalStorage storage();
 
     /** The steps of a major upgrade. */
-    default UpgradeSteps upgrade() {
-        return UpgradeSteps.NONE;
-    }
+    UpgradeSteps upgrade();
 
     /** Directories and programs of one server, below {@code <base>/<instance>} unless {@link DataLocation} says otherwise. */
     record Home(Path directory, Path data, Path sockets, Path logs, Path quarantine, List<String> binDirectories) {

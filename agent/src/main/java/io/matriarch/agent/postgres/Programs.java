@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.protocol.internal.TestedVersions;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -136,9 +137,9 @@ public record Programs(Path directory, int major) {
 
     /** {@code postgres --version} says "postgres (PostgreSQL) 15.4 (Debian ...)". */
     private static Optional<Integer> askedVersion(Path bin) {
-        var commands = new Commands(OsAccount.ofThisProcess(), Path.of("/"));
+        var commands = new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"));
         var ran = commands.run(List.of(bin.resolve("postgres").toString(), "--version"), Duration.ofSeconds(10));
-        if (ran instanceof Commands.Ran.Exited exited) {
+        if (ran instanceof ProgramRunner.Ran.Exited exited) {
             var match = Pattern.compile("\\(PostgreSQL\\) (\\d+)").matcher(exited.output());
             return match.find() ? Optional.of(Integer.parseInt(match.group(1))) : Optional.empty();
         }

@@ -140,9 +140,4 @@ public record ServerSettings(
                 config.tls(),
                 config.passwordChange());
     }
-
-    /** The same server with another certificate. */
-    ServerSettings with(TlsConfig other) {
-        return withTls(Optional.of(other));
-    }
 }

@@ -8,19 +8,6 @@ import java.io.IOException;
 /** The steps of a major upgrade on one server. */
 public interface UpgradeSteps {
 
-    /** For a server that cannot be upgraded. */
-    UpgradeSteps NONE = new UpgradeSteps() {
-        @Override
-        public StepResult run(UpgradeMessage.Order order, ServerSettings settings, Source archive) {
-            return StepResult.failed(order.step(), "this server does not support major upgrades");
-        }
-
-        @Override
-        public byte[] chunk(OperationId upgrade, long offset) {
-            return new byte[0];
-        }
-    };
-
     /** The archive of new files on the instance that ran pg_upgrade. */
     @FunctionalInterface
     interface Source {
@@ -32,7 +19,7 @@ public interface UpgradeSteps {
     StepResult run(UpgradeMessage.Order order, ServerSettings settings, Source archive);
 
     /** Whether this standby is stopping in order to be linked or verified. That needs a clean shutdown, which therefore gets more time. */
-    default void setAwaitsLinking(boolean awaits) {}
+    void setAwaitsLinking(boolean awaits);
 
     /** What {@link Source#from} returns to another instance. */
     byte[] chunk(OperationId upgrade, long offset);

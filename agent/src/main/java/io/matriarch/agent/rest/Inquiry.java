@@ -14,22 +14,16 @@ public interface Inquiry {
     SortedMap<String, String> inEtcd(List<String> names);
 
     /** The synchronous standbys as etcd had them a moment ago; empty where that is not known. Fast enough for a health check. */
-    default Optional<StandbyRecord> synchronous() {
-        return Optional.empty();
-    }
+    Optional<StandbyRecord> synchronous();
 
     /** Whether somebody held the leader key a moment ago; false if that is unknown. */
-    default boolean hasLeader() {
-        return false;
-    }
+    boolean hasLeader();
 
     /** When PostgreSQL's main process was started; empty when none runs. */
     Optional<Instant> startedAt();
 
     /** What the instance's ports were last seen to serve. */
-    default List<ServedCertificate> certificates() {
-        return List.of();
-    }
+    List<ServedCertificate> certificates();
 
     /** By this host's clock. */
     Instant now();

@@ -76,19 +76,6 @@ public final class RestServer implements AutoCloseable {
         server.createContext("/", this::handle);
     }
 
-    /**
-     * Binds and serves {@link Answers}, or continues with the server that a {@link RestHandover} has bound to that port.
-     *
-     * @param port 0 for any free one
-     * @param snapshots the newest; empty until the agent has looked
-     * @throws IOException when the port cannot be had
-     */
-    public static RestServer start(
-            InetAddress address, int port, Supplier<Optional<Snapshot>> snapshots, Inquiry inquiry, Ticker ticker)
-            throws IOException {
-        return start(new InetSocketAddress(address, port), Optional.empty(), snapshots, inquiry, ticker);
-    }
-
     /** Where the REST port listens. */
     public static InetSocketAddress addressOf(AgentConfig config) {
         var settings = config.settings();
@@ -98,24 +85,20 @@ public final class RestServer implements AutoCloseable {
                 settings.restPort());
     }
 
-    /** The same, with HTTPS if {@code https} serves it now. */
+    /**
+     * Binds and serves {@link Answers}, with HTTPS if {@code tls} serves it now, or continues with the server that a {@link RestHandover} has
+     * bound to that port.
+     *
+     * @param wanted with port 0 for any free one
+     * @param snapshots the newest; empty until the agent has looked
+     * @throws IOException when the port cannot be had
+     */
     public static RestServer start(
-            InetSocketAddress wanted,
-            Https https,
-            Supplier<Optional<Snapshot>> snapshots,
+            InetSocketAddress wanted, Https tls, Supplier<Optional<Snapshot>> snapshots,
             Inquiry inquiry,
             Ticker ticker)
             throws IOException {
-        return start(wanted, Optional.of(https).filter(Https::isServed), snapshots, inquiry, ticker);
-    }
-
-    private static RestServer start(
-            InetSocketAddress wanted,
-            Optional<Https> https,
-            Supplier<Optional<Snapshot>> snapshots,
-            Inquiry inquiry,
-            Ticker ticker)
-            throws IOException {
+        var https = Optional.of(tls).filter(Https::isServed);
         var ahead = Optional.ofNullable(BOUND_AHEAD.get()).filter(rest -> rest.requested.equals(Optional.of(wanted)));
         var rest = ahead.isPresent() ? ahead.get() : bound(wanted, https);
         rest.snapshots = snapshots;
@@ -181,17 +164,8 @@ public final class RestServer implements AutoCloseable {
     }
 
     /** One that serves {@code previous} after {@link #bindAhead}. */
-    static RestServer unbound(PreviousAnswers previous, Ticker ticker) throws IOException {
-        return unbound(previous, Optional.empty(), ticker);
-    }
-
     static RestServer unbound(PreviousAnswers previous, Https https, Ticker ticker) throws IOException {
-        return unbound(previous, Optional.of(https).filter(Https::isServed), ticker);
-    }
-
-    private static RestServer unbound(PreviousAnswers previous, Optional<Https> https, Ticker ticker)
-            throws IOException {
-        var rest = create(https);
+        var rest = create(Optional.of(https).filter(Https::isServed));
         rest.previous = previous;
         rest.writes = _ -> WriteApi.STARTING;
         rest.answers = question ->

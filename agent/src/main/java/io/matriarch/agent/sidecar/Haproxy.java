@@ -82,14 +82,6 @@ final class Haproxy {
     }
 
     /** Absent where the cluster wants none. */
-    static Optional<Sidecar> of(Situation situation) {
-        return of(situation, true);
-    }
-
-    static Optional<Sidecar> of(Situation situation, boolean quietFilter) {
-        return of(situation, quietFilter, HostAccess.unknown().admitted(situation.config()));
-    }
-
     static Optional<Sidecar> of(Situation situation, boolean quietFilter, AdmittedNetworks admitted) {
         return situation
                 .config()

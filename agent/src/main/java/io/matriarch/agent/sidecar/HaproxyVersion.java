@@ -1,7 +1,7 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.internal.server.ProgramPath;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,10 +14,10 @@ record HaproxyVersion(int major, int minor) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** Empty if none is installed. */
-    static Optional<HaproxyVersion> installed(Commands commands) {
+    static Optional<HaproxyVersion> installed(ProgramRunner commands) {
         return ProgramPath.find("haproxy")
                 .map(program -> commands.run(List.of(program, "-v"), TIMEOUT))
-                .flatMap(ran -> ran instanceof Commands.Ran.Exited exited ? parse(exited.output()) : Optional.empty());
+                .flatMap(ran -> ran instanceof ProgramRunner.Ran.Exited exited ? parse(exited.output()) : Optional.empty());
     }
 
     static Optional<HaproxyVersion> parse(String output) {

@@ -1,8 +1,8 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.agent.postgres.Commands;
-import io.matriarch.agent.postgres.Commands.Ran;
 import io.matriarch.agent.postgres.OsAccount;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner.Ran;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.sidecar.AddressClaim.Stay;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.VirtualAddressSpec;
@@ -81,7 +81,7 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
         } catch (IOException e) {
             return new Kept.Failed("cannot read /proc/uptime: " + e.getMessage());
         }
-        var ran = new Commands(OsAccount.ofThisProcess(), Path.of("/"))
+        var ran = new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"))
                 .run(
                         Stream.of(
                                         List.of("sh", "-c", IN_TIME, latest),
@@ -164,7 +164,7 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
     }
 
     private Ran run(String... words) {
-        return new Commands(OsAccount.ofThisProcess(), Path.of("/"))
+        return new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"))
                 .run(Stream.concat(prefix.stream(), Stream.of(words)).toList(), PATIENCE);
     }
 

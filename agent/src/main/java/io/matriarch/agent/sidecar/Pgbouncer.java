@@ -55,8 +55,6 @@ final class Pgbouncer {
     static final String DATABASES = "[databases]";
 
     static final int MAX_CLIENTS = 20_000;
-
-    private static final PoolerVersion OLDEST = new PoolerVersion(1, 18);
     private static final int MAX_PEER_ID = 16_383;
     static final int INHERITED = -1;
     /** Who belongs to one of these may see the statistics of PostgreSQL, and so those of its pooler. */
@@ -74,14 +72,7 @@ final class Pgbouncer {
         this.limits = new PoolLimits(situation.config().settings(), pooler);
     }
 
-    /** With files that every supported version reads. None where the cluster wants none. */
-    static List<Sidecar> of(Situation situation) {
-        return of(situation, Optional.empty(), HostAccess.unknown()).stream()
-                .map(newest -> newest.withFiles(PoolerReload.forVersion(OLDEST, newest.files())))
-                .toList();
-    }
-
-    /** For the newest version; see {@link PoolerReload#forVersion}. */
+    /** For the newest version; see {@link PoolerReload#forVersion}. None where the cluster wants none. */
     @SuppressWarnings("OptionalUsedAsFieldOrParameterType") // what Detour.follow returns
     static List<Sidecar> of(Situation situation, Optional<InstanceId> detour, HostAccess access) {
         return situation

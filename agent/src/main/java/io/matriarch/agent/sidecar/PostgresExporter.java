@@ -1,8 +1,8 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.internal.server.ProgramPath;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -51,10 +51,10 @@ final class PostgresExporter {
     }
 
     /** The collectors of that postgres_exporter, which exits when a flag names any other. */
-    static List<String> collectorsOf(String name, Commands commands) {
+    static List<String> collectorsOf(String name, ProgramRunner commands) {
         return ProgramPath.find(name).stream()
                 .map(program -> commands.run(List.of(program, "--help"), HELP_TIMEOUT))
-                .map(ran -> ran instanceof Commands.Ran.Exited exited ? exited.output() + exited.errors() : "")
+                .map(ran -> ran instanceof ProgramRunner.Ran.Exited exited ? exited.output() + exited.errors() : "")
                 .flatMap(help -> COLLECTOR.matcher(help).results())
                 .map(found -> found.group(1))
                 .toList();

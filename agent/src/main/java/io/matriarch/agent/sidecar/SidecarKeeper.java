@@ -2,11 +2,11 @@ package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.internal.access.AccessWatch;
 import io.matriarch.agent.internal.access.PublishedPasswords;
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.server.PoolerVersion;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
 import io.matriarch.agent.sidecar.internal.failover.Succession;
@@ -78,24 +78,9 @@ public final class SidecarKeeper implements AutoCloseable {
     private boolean draining;
 
     /**
-     * @param directory of the instance; each sidecar has one of its own in there
+     * @param home each sidecar has a directory of its own in there
      * @param account whose programs they are
      */
-    public SidecarKeeper(Path directory, OsAccount account, Waiting waiting, Troubles troubles) {
-        this(
-                new Home(
-                        directory,
-                        directory.resolve("data"),
-                        directory.resolve("sockets"),
-                        directory.resolve("logs"),
-                        directory.resolve("quarantine"),
-                        List.of()),
-                account,
-                waiting,
-                troubles);
-    }
-
-    /** For an instance whose data directory can be anywhere. */
     public SidecarKeeper(Home home, OsAccount account, Waiting waiting, Troubles troubles) {
         this.directory = home.directory();
         this.access =
@@ -118,7 +103,7 @@ public final class SidecarKeeper implements AutoCloseable {
 
     /** Of the installed programs. It runs three, for which a new agent has no time before it has resumed the lease. */
     private void findVersions() {
-        var commands = new Commands(account, Path.of("/"));
+        var commands = new ProgramRunner(account, Path.of("/"));
         this.pooler = PoolerVersion.installed(commands);
         this.haproxy = HaproxyVersion.installed(commands);
         this.collectors = PostgresExporter.collectorsOf(PostgresExporter.PROGRAM, commands);
@@ -219,7 +204,7 @@ public final class SidecarKeeper implements AutoCloseable {
                 if (modifiedMillis != knownMillis || collectors.isEmpty()) {
                     knownMillis = modifiedMillis;
                     useCollectors(PostgresExporter.collectorsOf(
-                            PostgresExporter.PROGRAM, new Commands(account, Path.of("/"))));
+                            PostgresExporter.PROGRAM, new ProgramRunner(account, Path.of("/"))));
                 }
             }
         } catch (InterruptedException closed) {

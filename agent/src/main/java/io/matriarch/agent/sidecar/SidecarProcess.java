@@ -1,12 +1,12 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.server.PoolerVersion;
 import io.matriarch.agent.postgres.internal.server.ProcessExit;
 import io.matriarch.agent.postgres.internal.server.ProgramPath;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
 import java.io.ByteArrayOutputStream;
@@ -197,7 +197,7 @@ final class SidecarProcess {
             return sidecar.files();
         }
         if (!isAlive()) {
-            return PoolerVersion.installed(new Commands(account, Path.of("/")))
+            return PoolerVersion.installed(new ProgramRunner(account, Path.of("/")))
                     .map(installed -> PoolerReload.forVersion(installed, sidecar.files()))
                     .orElseThrow(() -> new IOException("`pgbouncer --version` has failed"));
         }
@@ -208,11 +208,11 @@ final class SidecarProcess {
     }
 
     private Optional<String> complaint(Sidecar sidecar, Path candidate) {
-        return switch (new Commands(account, candidate).run(found(sidecar.check()), CHECK_PATIENCE)) {
-            case Commands.Ran.Exited exited when exited.succeeded() -> Optional.empty();
-            case Commands.Ran.Exited exited -> Optional.of(reason(exited.errors() + "\n" + exited.output()));
-            case Commands.Ran.TimedOut _ -> Optional.of("the configuration check timed out");
-            case Commands.Ran.NotStarted notStarted -> Optional.of(notStarted.why());
+        return switch (new ProgramRunner(account, candidate).run(found(sidecar.check()), CHECK_PATIENCE)) {
+            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> Optional.empty();
+            case ProgramRunner.Ran.Exited exited -> Optional.of(reason(exited.errors() + "\n" + exited.output()));
+            case ProgramRunner.Ran.TimedOut _ -> Optional.of("the configuration check timed out");
+            case ProgramRunner.Ran.NotStarted notStarted -> Optional.of(notStarted.why());
         };
     }
 
@@ -237,7 +237,7 @@ final class SidecarProcess {
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-        Commands.sanitize(builder.environment());
+        ProgramRunner.sanitize(builder.environment());
         builder.environment().putAll(sidecar.environment());
         process = Processes.alive(builder.start().pid());
         notApplied = Optional.empty();
@@ -446,7 +446,7 @@ final class SidecarProcess {
     }
 
     private void signal(String signal) {
-        process.ifPresent(running -> new Commands(account, home)
+        process.ifPresent(running -> new ProgramRunner(account, home)
                 .run(List.of("/bin/sh", "-c", "kill -s " + signal + " " + running.pid()), CHECK_PATIENCE));
     }
 

@@ -28,17 +28,6 @@ public final class Troubles {
         }
     }
 
-    /** The same for their sentences alone. */
-    public void begin(Consumer<List<String>> ear) {
-        listen(conditions ->
-                ear.accept(conditions.stream().map(Condition::trouble).toList()));
-    }
-
-    /** What is wrong with {@code name} now, without a code. */
-    public void tell(String name, Optional<String> trouble) {
-        report(name, trouble.map(OlderSentences::condition));
-    }
-
     /** What is wrong with {@code subject} now; empty when nothing is. */
     public void tell(Condition.Code code, String subject, Optional<String> message) {
         report(subject, message.map(text -> Condition.about(code, subject, text)));

@@ -3,6 +3,7 @@ package io.matriarch.agent.callback;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.OsAccount;
+import io.matriarch.agent.sidecar.Sentences;
 import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -28,7 +29,7 @@ class CallbackRunnerTest {
     private Path directory = Path.of("");
 
     private CallbackRunner runner(Duration leastTime) {
-        troubles.begin(notes::add);
+        troubles.listen(Sentences.to(notes::add));
         return new CallbackRunner(
                 InstanceId.parse("pg-test-2"), directory, OsAccount.ofThisProcess(), troubles, leastTime);
     }

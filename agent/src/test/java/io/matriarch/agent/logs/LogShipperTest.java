@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.matriarch.agent.sidecar.Sentences;
 import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
@@ -78,7 +79,7 @@ class LogShipperTest {
     private LogShipper shipper() {
         var hurry = (Pause) duration -> Pause.real().pause(duration.dividedBy(50));
         var told = new Troubles();
-        told.begin(now -> troubles = now);
+        told.listen(Sentences.to(now -> troubles = now));
         return LogShipper.start(instance, InstantSource.system(), hurry, told);
     }
 

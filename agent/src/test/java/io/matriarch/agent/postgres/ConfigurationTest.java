@@ -73,15 +73,7 @@ class ConfigurationTest {
         var address = Optional.of(new VirtualAddressSpec(new NodeAddress("10.10.10.2"), 24, Optional.empty()));
         var usual = configuration(new TreeMap<>());
         var alone = usual.settings().cluster().withPeriphery(Periphery.NONE.withVirtualAddress(address));
-        var text = new Configuration(
-                        usual.settings().withCluster(alone),
-                        usual.parameters(),
-                        usual.sockets(),
-                        usual.passwordFile(),
-                        Configuration.NOBODY,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty())
+        var text = new Configuration(usual.settings().withCluster(alone), usual.parameters(), usual.sockets(), usual.passwordFile(), Configuration.NOBODY, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false)
                 .render(new StartAs.Primary());
         assertThat(text).contains("listen_addresses = '*'");
     }
@@ -254,26 +246,18 @@ class ConfigurationTest {
         var members = List.of(
                 new Member(InstanceId.parse("pg-test-1"), new NodeAddress("10.10.10.11")),
                 new Member(InstanceId.parse("pg-test-2"), new NodeAddress("10.10.10.12")));
-        return new Configuration(
-                new ServerSettings(
+        return new Configuration(new ServerSettings(
                         InstanceId.parse("pg-test-2"),
                         new NodeAddress("10.10.10.12"),
                         settings,
                         members,
                         new Secret("s3cret"),
                         new Secret("s3cret"),
-                        new TreeMap<>()),
-                new Parameters(
+                        new TreeMap<>()), new Parameters(
                         settings.parameterMark(),
                         Configuration.takenOver(settings.parameters()),
                         new TreeMap<>(),
-                        ofPrimary),
-                Path.of("/base/sockets"),
-                Path.of("/base/secrets/pgpass"),
-                waitsFor,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(new Certificate.Pair(
-                        Path.of("/base/secrets/server.crt"), Path.of("/base/secrets/server.key"))));
+                        ofPrimary), Path.of("/base/sockets"), Path.of("/base/secrets/pgpass"), waitsFor, Optional.empty(), Optional.empty(), Optional.of(new Certificate.Pair(
+                        Path.of("/base/secrets/server.crt"), Path.of("/base/secrets/server.key"))), Optional.empty(), Optional.empty(), false);
     }
 }

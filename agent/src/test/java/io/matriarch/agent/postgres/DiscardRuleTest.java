@@ -161,7 +161,7 @@ class DiscardRuleTest {
 
     private Verdict inCluster(Fitness.Past ours, Fitness.Past theirs, GivenUp givenUp) {
         return verdict(
-                ours, theirs, Optional.of(RecordedHistory.of(theirs.history().current(), givenUp)));
+                ours, theirs, Optional.of(new RecordedHistory(theirs.history().current(), Optional.empty(), Optional.empty(), Optional.of(givenUp), Optional.empty())));
     }
 
     private Verdict inStandbyCluster(Fitness.Past ours) {

@@ -77,7 +77,7 @@ class FencedSiteIT {
 
             assertThat(ran)
                     .isInstanceOfSatisfying(
-                            Commands.Ran.Exited.class,
+                            ProgramRunner.Ran.Exited.class,
                             exited -> assertThat(exited.output().lines())
                                     .as(exited.errors())
                                     .contains("sum 2"));

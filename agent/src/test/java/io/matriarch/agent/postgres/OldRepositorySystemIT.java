@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.internal.backup.BackrestFiles;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.backup.Catalog;
@@ -81,10 +82,10 @@ class OldRepositorySystemIT {
 
     private void byHand(String zone, String... words) {
         var command = new ArrayList<>(List.of("env", zone));
-        command.addAll(new BackrestFiles(primary.home()).command(primary.settings(), words));
-        assertThat(new Commands(Herd.account(), primary.home().directory()).run(command, Herd.LIMIT))
+        command.addAll(new BackrestFiles(primary.home()).command(primary.settings().instance().cluster(), words));
+        assertThat(new ProgramRunner(Herd.account(), primary.home().directory()).run(command, Herd.LIMIT))
                 .isInstanceOfSatisfying(
-                        Commands.Ran.Exited.class,
+                        ProgramRunner.Ran.Exited.class,
                         exited -> assertThat(exited.code()).as("%s", exited).isZero());
     }
 

@@ -248,7 +248,7 @@ final class UpgradeLinksIT {
         var words = List.of(bin(15).resolve("pg_checksums").toString(), action, "--no-sync", data.toString());
         assertThat(new ProgramRunner(Herd.account(), Path.of("/")).run(words, Herd.LIMIT))
                 .isInstanceOfSatisfying(
-                        Commands.Ran.Exited.class,
+                        ProgramRunner.Ran.Exited.class,
                         exited -> assertThat(exited.code()).as(exited.errors()).isZero());
     }
 

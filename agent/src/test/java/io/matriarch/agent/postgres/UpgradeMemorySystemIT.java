@@ -46,7 +46,7 @@ final class UpgradeMemorySystemIT {
         var ran = new ProgramRunner(OsAccount.ofThisProcess(), Path.of("."))
                 .run(words, Map.of(), Duration.ofHours(1), System.err::println);
 
-        assertThat(ran).isInstanceOfSatisfying(Commands.Ran.Exited.class, exited -> {
+        assertThat(ran).isInstanceOfSatisfying(ProgramRunner.Ran.Exited.class, exited -> {
             assertThat(exited.code()).as(exited.errors()).isZero();
             assertThat(exited.errors()).doesNotContain("OutOfMemoryError");
         });

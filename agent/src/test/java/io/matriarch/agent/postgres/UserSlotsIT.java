@@ -309,7 +309,7 @@ class UserSlotsIT {
                 "postgres");
         assertThat(new ProgramRunner(Herd.account(), stopped.home().directory()).run(words, Herd.LIMIT))
                 .isInstanceOfSatisfying(
-                        Commands.Ran.Exited.class,
+                        ProgramRunner.Ran.Exited.class,
                         exited -> assertThat(exited.code()).as(exited.errors()).isZero());
     }
 

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.matriarch.agent.NoHttps;
 import io.matriarch.agent.patroni.PatroniKeys;
+import io.matriarch.agent.tls.Https;
+import io.matriarch.agent.tls.ServedCertificate;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
@@ -16,6 +19,7 @@ import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.PostgresReport.Upstream;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -27,6 +31,7 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -90,6 +95,21 @@ class AnswersTest {
             @Override
             public Instant now() {
                 return Instant.EPOCH.plusSeconds(100);
+            }
+
+            @Override
+            public Optional<StandbyRecord> synchronous() {
+                return Optional.empty();
+            }
+
+            @Override
+            public boolean hasLeader() {
+                return false;
+            }
+
+            @Override
+            public List<ServedCertificate> certificates() {
+                return List.of();
             }
         };
     }
@@ -317,7 +337,7 @@ class AnswersTest {
     })
     void aReplicaIsAsFarBehindAsTheLeaderIsAhead(String target, int status) {
         var server = server(ServerState.RUNNING, ServerRole.STANDBY, true)
-                .with(new Replay(false, Optional.of(new Lsn(7000))));
+                .withReplay(Optional.of(new Replay(false, Optional.of(new Lsn(7000)), Optional.empty())));
         assertThat(status(target, snapshot(server, Optional.empty()))).isEqualTo(status);
     }
 
@@ -325,9 +345,9 @@ class AnswersTest {
     void aReplicaIsNotReadyWhenItLacksMoreThanAFailoverMayLose() {
         var server = server(ServerState.RUNNING, ServerRole.STANDBY, true);
         var bound = CONFIG.settings().rpoBytes();
-        var close = server.with(new Replay(false, Optional.of(new Lsn(4000 + bound))));
+        var close = server.withReplay(Optional.of(new Replay(false, Optional.of(new Lsn(4000 + bound)), Optional.empty())));
         assertThat(status("/readiness", snapshot(close, Optional.empty()))).isEqualTo(200);
-        var far = server.with(new Replay(false, Optional.of(new Lsn(4001 + bound))));
+        var far = server.withReplay(Optional.of(new Replay(false, Optional.of(new Lsn(4001 + bound)), Optional.empty())));
         assertThat(status("/readiness", snapshot(far, Optional.empty()))).isEqualTo(503);
     }
 
@@ -335,7 +355,7 @@ class AnswersTest {
     void saysThatSomebodyHasPausedTheReplay() {
         for (var paused : List.of(true, false)) {
             var server =
-                    server(ServerState.RUNNING, ServerRole.STANDBY, true).with(new Replay(paused, Optional.empty()));
+                    server(ServerState.RUNNING, ServerRole.STANDBY, true).withReplay(Optional.of(new Replay(paused, Optional.empty(), Optional.empty())));
             var seen = snapshot(server, Optional.empty());
             assertThat(Answers.of("/patroni", new TreeMap<>(), seen, NOBODY, NOW, true)
                             .body())
@@ -582,8 +602,7 @@ class AnswersTest {
 
     @Test
     void answersOverHttpWithOrWithoutABody() throws Exception {
-        try (var server = RestServer.start(
-                        InetAddress.getLoopbackAddress(), 0, () -> Optional.of(leader()), NOBODY, () -> NOW);
+        try (var server = RestServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), NoHttps.configured(), () -> Optional.of(leader()), NOBODY, () -> NOW);
                 var client = HttpClient.newHttpClient()) {
             var get = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/primary?lag=1"))
                     .build();

@@ -7,8 +7,11 @@ import static io.matriarch.agent.rest.AnswersTest.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
+import io.matriarch.agent.NoHttps;
+import io.matriarch.agent.tls.Https;
 import io.matriarch.runtime.Ticker;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -86,8 +89,7 @@ class HeldCheckTest {
             asked.release();
             return NOW;
         };
-        try (var server = RestServer.start(
-                        InetAddress.getLoopbackAddress(), 0, () -> Optional.ofNullable(seen.get()), NOBODY, clock);
+        try (var server = RestServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), NoHttps.configured(), () -> Optional.ofNullable(seen.get()), NOBODY, clock);
                 var client = HttpClient.newHttpClient()) {
             server.snapshotChanged();
             var check = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/primary"))

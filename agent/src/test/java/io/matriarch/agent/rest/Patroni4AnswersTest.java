@@ -3,6 +3,7 @@ package io.matriarch.agent.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.matriarch.agent.tls.ServedCertificate;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Member;
@@ -189,6 +190,16 @@ class Patroni4AnswersTest {
         @Override
         public SortedMap<String, String> inEtcd(List<String> names) {
             return new TreeMap<>();
+        }
+
+        @Override
+        public boolean hasLeader() {
+            return false;
+        }
+
+        @Override
+        public List<ServedCertificate> certificates() {
+            return List.of();
         }
     }
 }

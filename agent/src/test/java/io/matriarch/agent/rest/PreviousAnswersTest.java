@@ -9,6 +9,8 @@ import static io.matriarch.protocol.agent.PostgresReport.ServerState.STOPPING;
 import static io.matriarch.protocol.agent.PostgresReport.ServerState.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.NoHttps;
+import io.matriarch.agent.tls.Https;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -101,7 +103,7 @@ class PreviousAnswersTest {
     @Test
     void theAgentContinuesOnThePortThatWasBoundForItAndNeverReturnsToThem() throws IOException {
         var here = InetAddress.getLoopbackAddress();
-        var next = RestServer.unbound(new PreviousAnswers(OF_PRIMARY, 100), () -> 0);
+        var next = RestServer.unbound(new PreviousAnswers(OF_PRIMARY, 100), NoHttps.configured(), () -> 0);
         InetSocketAddress address;
         try (var old = RestServer.forMetrics(here, 0, () -> "")) {
             address = new InetSocketAddress(here, old.port());
@@ -112,7 +114,7 @@ class PreviousAnswersTest {
 
         var unknown = Optional.of(snapshot(server(UNKNOWN, PRIMARY, false), NO_LEASE));
         var seen = new AtomicReference<>(unknown);
-        try (var _ = RestServer.start(here, address.getPort(), seen::get, AnswersTest.NOBODY, () -> 0)) {
+        try (var _ = RestServer.start(new InetSocketAddress(here, address.getPort()), NoHttps.configured(), seen::get, AnswersTest.NOBODY, () -> 0)) {
             assertThat(primary(address)).isEqualTo(200);
             seen.set(Optional.of(snapshot(server(STOPPING, PRIMARY, false), NO_LEASE)));
             assertThat(primary(address)).isEqualTo(503);

@@ -101,7 +101,7 @@ class AddressKeeperIT {
         var instance = InstanceId.parse("pg-vip-" + seq);
         var key = AddressHolder.key(etcd.endpoints().getFirst(), instance.value());
         var all = new Troubles();
-        all.begin(troubles::set);
+        all.listen(Sentences.to(troubles::set));
         var keeper = new AddressKeeper(instance, timed(key), Ticker.system(), all);
         open.add(keeper);
         open.add(key);

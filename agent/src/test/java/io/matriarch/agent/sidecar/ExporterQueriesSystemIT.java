@@ -3,9 +3,9 @@ package io.matriarch.agent.sidecar;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.UpgradingServers;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Secret;
@@ -47,14 +47,14 @@ final class ExporterQueriesSystemIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final Path directory;
-    private final Commands commands;
+    private final ProgramRunner commands;
     private final SortedMap<Integer, Process> exporters = new TreeMap<>();
 
     ExporterQueriesSystemIT(@TempDir Path directory) throws IOException {
         var account = OsAccount.switchingTo("postgres");
         account.own(directory);
         this.directory = directory;
-        this.commands = new Commands(account, directory);
+        this.commands = new ProgramRunner(account, directory);
     }
 
     @BeforeAll
@@ -237,7 +237,7 @@ final class ExporterQueriesSystemIT {
 
     private String run(String... command) {
         var ran = commands.run(List.of(command), LIMIT);
-        if (ran instanceof Commands.Ran.Exited exited && exited.succeeded()) {
+        if (ran instanceof ProgramRunner.Ran.Exited exited && exited.succeeded()) {
             return exited.output().strip();
         }
         throw new AssertionError(ran);

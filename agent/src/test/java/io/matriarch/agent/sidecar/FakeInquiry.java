@@ -1,6 +1,8 @@
 package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.rest.Inquiry;
+import io.matriarch.agent.tls.ServedCertificate;
+import io.matriarch.protocol.cluster.StandbyRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -30,5 +32,15 @@ final class FakeInquiry implements Inquiry {
     @Override
     public Instant now() {
         return Instant.EPOCH;
+    }
+
+    @Override
+    public Optional<StandbyRecord> synchronous() {
+        return Optional.empty();
+    }
+
+    @Override
+    public List<ServedCertificate> certificates() {
+        return List.of();
     }
 }

@@ -3,9 +3,9 @@ package io.matriarch.agent.sidecar;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Member;
@@ -66,7 +66,7 @@ class HaproxyIT {
         try (var host = new LosableHost(SERVER, SERVER);
                 var client = new Socket()) {
             host.lose();
-            var sidecar = Haproxy.of(situation).orElseThrow();
+            var sidecar = TestSidecars.haproxy(situation).orElseThrow();
             assertThat(haproxy.prepare(sidecar)).isEmpty();
             haproxy.start(sidecar);
             Eventually.within(
@@ -112,7 +112,7 @@ class HaproxyIT {
                 new Waiting(Ticker.system(), Pause.real()),
                 new FormerPrimaryProbe(Ticker.system()));
         try {
-            var sidecar = Haproxy.of(situation).orElseThrow();
+            var sidecar = TestSidecars.haproxy(situation).orElseThrow();
             assertThat(haproxy.prepare(sidecar)).isEmpty();
             haproxy.start(sidecar);
             Eventually.within(TIMEOUT, () -> checks.contains("UP, wait=3"));
@@ -137,7 +137,7 @@ class HaproxyIT {
         var pooler = new PoolerSpec(
                 SERVER.getPort(), PoolMode.TRANSACTION, List.of(), List.of(), Optional.empty(), Optional.empty());
 
-        assertThat(Haproxy.of(situation(directory, Optional.of(pooler)))
+        assertThat(TestSidecars.haproxy(situation(directory, Optional.of(pooler)))
                         .orElseThrow()
                         .files()
                         .get("haproxy.cfg"))
@@ -150,10 +150,10 @@ class HaproxyIT {
         assertThat(HaproxyVersion.parse("HAProxy version 2.4.24-0ubuntu0.22.04.1")
                         .map(HaproxyVersion::takesFilter))
                 .contains(false);
-        assertThat(HaproxyVersion.installed(new Commands(OsAccount.ofThisProcess(), directory))
+        assertThat(HaproxyVersion.installed(new ProgramRunner(OsAccount.ofThisProcess(), directory))
                         .map(HaproxyVersion::takesFilter))
                 .contains(true);
-        assertThat(Haproxy.of(situation(directory), false).orElseThrow().files().get("haproxy.cfg"))
+        assertThat(TestSidecars.haproxy(situation(directory), false).orElseThrow().files().get("haproxy.cfg"))
                 .doesNotContain("filter");
     }
 

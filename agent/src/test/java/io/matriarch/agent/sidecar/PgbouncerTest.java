@@ -54,7 +54,7 @@ class PgbouncerTest {
             boolean betweenLeaders,
             Optional<Boolean> serverAway,
             Optional<PoolerSpec.Encryption> encryption) {
-        return Pgbouncer.of(new Situation(
+        return TestSidecars.poolers(new Situation(
                 config(encryption), Optional.of(leader), betweenLeaders, serverAway, false, Optional.empty()));
     }
 
@@ -154,8 +154,7 @@ class PgbouncerTest {
         var config = config(Optional.empty())
                 .with(new TlsConfig(certificate, "roots", TlsConfig.Mode.REQUIRED, new TreeMap<>(), List.of()));
 
-        assertThat(Pgbouncer.of(
-                        new Situation(config, Optional.of(OTHER), false, Optional.empty(), false, Optional.empty())))
+        assertThat(TestSidecars.poolers(new Situation(config, Optional.of(OTHER), false, Optional.empty(), false, Optional.empty())))
                 .extracting(pooler -> line(pooler, "pgbouncer.ini", "client_tls_ca_file"))
                 .containsExactly("client_tls_ca_file = root.crt", "client_tls_ca_file = root.crt");
     }
@@ -192,7 +191,7 @@ class PgbouncerTest {
     void aVersionGetsOnlyTheSettingsThatItKnows() {
         var situation = new Situation(
                 config(Optional.empty()), Optional.of(SELF), false, Optional.empty(), false, Optional.empty());
-        var files = Pgbouncer.of(situation, Optional.empty(), HostAccess.unknown())
+        var files = Pgbouncer.of(situation, Optional.empty(), TestSidecars.UNKNOWN_ACCESS)
                 .getLast()
                 .files();
 

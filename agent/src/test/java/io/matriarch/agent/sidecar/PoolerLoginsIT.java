@@ -80,7 +80,7 @@ final class PoolerLoginsIT {
         this.directory = directory;
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
         console = new PoolerConsole(directory.resolve(Pgbouncer.OF_LEADER).resolve(Pgbouncer.socket(PORT)), WAITING);
-        keeper = new SidecarKeeper(directory, ACCOUNT, WAITING, new Troubles());
+        keeper = new SidecarKeeper(TestSidecars.home(directory), ACCOUNT, WAITING, new Troubles());
     }
 
     /** PgBouncer has to look up carol's password. */
@@ -218,7 +218,7 @@ final class PoolerLoginsIT {
 
     private void restartAgent() {
         keeper.close();
-        keeper = new SidecarKeeper(directory, ACCOUNT, WAITING, new Troubles());
+        keeper = new SidecarKeeper(TestSidecars.home(directory), ACCOUNT, WAITING, new Troubles());
     }
 
     private void configure(Member primary, String... databases) {

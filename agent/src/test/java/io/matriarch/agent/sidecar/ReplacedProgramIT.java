@@ -30,7 +30,7 @@ final class ReplacedProgramIT {
         var home = directory.resolve("sidecar");
         var reported = new AtomicReference<List<String>>(List.of());
         var troubles = new Troubles();
-        troubles.begin(reported::set);
+        troubles.listen(Sentences.to(reported::set));
         var ticker = Ticker.system();
         var probe = new FormerPrimaryProbe(ticker);
         var worker = new SidecarWorker(

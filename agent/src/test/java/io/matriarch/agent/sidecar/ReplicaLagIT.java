@@ -4,10 +4,12 @@ import static io.matriarch.testing.Eventually.asserting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.matriarch.agent.NoHttps;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.rest.RestServer;
 import io.matriarch.agent.rest.Snapshot;
+import io.matriarch.agent.tls.Https;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.LeaseTimings;
@@ -29,6 +31,7 @@ import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,16 +117,11 @@ final class ReplicaLagIT {
     private void start() throws IOException {
         for (var member : MEMBERS) {
             var config = config(member);
-            agents.add(RestServer.start(
-                    InetAddress.ofLiteral(member.address().value()),
-                    config.settings().restPort(),
-                    () -> Optional.of(snapshot(config)),
-                    etcd,
-                    Ticker.system()));
+            agents.add(RestServer.start(new InetSocketAddress(InetAddress.ofLiteral(member.address().value()), config.settings().restPort()), NoHttps.configured(), () -> Optional.of(snapshot(config)), etcd, Ticker.system()));
         }
         var situation =
                 new Situation(config(MEMBERS.getFirst()), PRIMARY, false, Optional.empty(), false, Optional.empty());
-        var sidecar = Haproxy.of(situation).orElseThrow();
+        var sidecar = TestSidecars.haproxy(situation).orElseThrow();
         assertThat(haproxy.prepare(sidecar)).isEmpty();
         haproxy.start(sidecar);
         routing.consider(situation);
@@ -149,7 +147,7 @@ final class ReplicaLagIT {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.of(Duration.ofSeconds(secondsBehind))))
-                .with(new PostgresReport.Replay(false, Optional.of(END)));
+                .withReplay(Optional.of(new PostgresReport.Replay(false, Optional.of(END), Optional.empty())));
     }
 
     private static PostgresReport server(ServerRole role, boolean streams) {

@@ -85,7 +85,7 @@ class RoutingIT {
             listen(member, POOLER + 1);
         }
         listen(2, SERVER);
-        var sidecar = Haproxy.of(situation(1)).orElseThrow();
+        var sidecar = TestSidecars.haproxy(situation(1)).orElseThrow();
         assertThat(haproxy.prepare(sidecar)).isEmpty();
         haproxy.start(sidecar);
         await(1, Server::passes);
@@ -107,7 +107,7 @@ class RoutingIT {
     void aSilentAgentEndsNoSessionUntilItsServerIsFailedOver() throws Exception {
         var before = connect();
         assertThat(answers(before)).containsOnly(1);
-        assertThat(haproxy.reload(Haproxy.of(situation(1)).orElseThrow())).isEmpty();
+        assertThat(haproxy.reload(TestSidecars.haproxy(situation(1)).orElseThrow())).isEmpty();
         var rest = agents.getFirst().getAddress();
         agents.getFirst().stop(0);
         try (var fullListenQueue = new LosableHost(rest, agents.getLast().getAddress())) {
@@ -166,7 +166,7 @@ class RoutingIT {
     void aSessionFromBeforeAReloadEndsWhenItsServerStaysUnreachable() throws Exception {
         var sessions = connect();
         assertThat(answers(sessions)).containsOnly(1);
-        assertThat(haproxy.reload(Haproxy.of(situation(1)).orElseThrow())).isEmpty();
+        assertThat(haproxy.reload(TestSidecars.haproxy(situation(1)).orElseThrow())).isEmpty();
         agents.getFirst().stop(0);
         firstServer.lose();
         await(1, server -> server.fails() && server.mayBeUnreachable());

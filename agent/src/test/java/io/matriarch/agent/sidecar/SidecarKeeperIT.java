@@ -154,7 +154,7 @@ class SidecarKeeperIT {
 
     private SidecarKeeper keeper() {
         var all = new Troubles();
-        all.begin(entries -> {
+        all.listen(Sentences.to(entries -> {
             troubles.set(entries.stream()
                     .filter(entry -> !entry.startsWith(AgentReport.ADVICE))
                     .toList());
@@ -162,9 +162,8 @@ class SidecarKeeperIT {
             advice.set(entries.stream()
                     .filter(entry -> entry.startsWith(AgentReport.ADVICE))
                     .toList());
-        });
-        return new SidecarKeeper(
-                directory, ACCOUNT, new Waiting(() -> Ticker.system().nanos() + skippedNanos.get(), Pause.real()), all);
+        }));
+        return new SidecarKeeper(TestSidecars.home(directory), ACCOUNT, new Waiting(() -> Ticker.system().nanos() + skippedNanos.get(), Pause.real()), all);
     }
 
     private Situation situation(Optional<String> serverOptions) {

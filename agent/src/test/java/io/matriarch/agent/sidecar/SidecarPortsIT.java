@@ -56,10 +56,10 @@ class SidecarPortsIT {
     void waitsForATakenPortAndReportsAProcessThatJoinsLater() throws Exception {
         var foreign = new SidecarProcess(
                 "haproxy", directory.resolve("foreign"), ACCOUNT, waiting, new FormerPrimaryProbe(Ticker.system()));
-        var haproxy = Haproxy.of(situation(PORT, false)).orElseThrow();
+        var haproxy = TestSidecars.haproxy(situation(PORT, false)).orElseThrow();
         var all = new Troubles();
-        all.begin(troubles::set);
-        try (var keeper = new SidecarKeeper(directory.resolve("own"), ACCOUNT, waiting, all)) {
+        all.listen(Sentences.to(troubles::set));
+        try (var keeper = new SidecarKeeper(TestSidecars.home(directory.resolve("own")), ACCOUNT, waiting, all)) {
             try {
                 assertThat(foreign.prepare(haproxy)).isEmpty();
                 foreign.start(haproxy);

@@ -3,11 +3,13 @@ package io.matriarch.agent.sidecar;
 import static io.matriarch.testing.Eventually.asserting;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.NoHttps;
 import io.matriarch.agent.postgres.Herd;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.rest.RestServer;
 import io.matriarch.agent.sidecar.internal.failover.Succession;
+import io.matriarch.agent.tls.Https;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
@@ -24,6 +26,7 @@ import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -63,14 +66,9 @@ final class SuccessorPoolerIT {
 
         Host(Herd.Animal member) {
             this.member = member;
-            keeper = new SidecarKeeper(member.home().directory(), Herd.account(), WAITING, new Troubles());
+            keeper = new SidecarKeeper(TestSidecars.home(member.home().directory()), Herd.account(), WAITING, new Troubles());
             try {
-                rest = RestServer.start(
-                                InetAddress.ofLiteral(address()),
-                                member.settings().cluster().restPort(),
-                                Optional::empty,
-                                new FakeInquiry(),
-                                Ticker.system())
+                rest = RestServer.start(new InetSocketAddress(InetAddress.ofLiteral(address()), member.settings().cluster().restPort()), NoHttps.configured(), Optional::empty, new FakeInquiry(), Ticker.system())
                         .confirming(keeper::takesClientsIn);
             } catch (IOException taken) {
                 throw new UncheckedIOException(taken);
@@ -161,7 +159,7 @@ final class SuccessorPoolerIT {
 
         void close() {
             keeper.close();
-            var last = new SidecarKeeper(member.home().directory(), Herd.account(), WAITING, new Troubles());
+            var last = new SidecarKeeper(TestSidecars.home(member.home().directory()), Herd.account(), WAITING, new Troubles());
             last.consider(new Situation(config(), Optional.empty(), false, Optional.empty(), true, Optional.empty()));
             last.close();
             rest.close();

@@ -2,6 +2,7 @@ package io.matriarch.agent.sidecar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.internal.condition.Condition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,13 +14,13 @@ class TroublesTest {
     void tellsEachChangeOnceAndTheFirstToo() {
         var heard = new ArrayList<List<String>>();
         var troubles = new Troubles();
-        troubles.begin(heard::add);
-        troubles.tell("haproxy", Optional.empty());
-        troubles.tell("haproxy", Optional.of("it has ended"));
-        troubles.tell("haproxy", Optional.of("it has ended"));
-        troubles.tell("address", Optional.of("taken"));
-        troubles.tell("haproxy", Optional.of("no port"));
-        troubles.tell("haproxy", Optional.empty());
+        troubles.listen(Sentences.to(heard::add));
+        troubles.tell(Condition.Code.SIDECAR_FAILING, "haproxy", Optional.empty());
+        troubles.tell(Condition.Code.SIDECAR_FAILING, "haproxy", Optional.of("it has ended"));
+        troubles.tell(Condition.Code.SIDECAR_FAILING, "haproxy", Optional.of("it has ended"));
+        troubles.tell(Condition.Code.SIDECAR_FAILING, "address", Optional.of("taken"));
+        troubles.tell(Condition.Code.SIDECAR_FAILING, "haproxy", Optional.of("no port"));
+        troubles.tell(Condition.Code.SIDECAR_FAILING, "haproxy", Optional.empty());
         assertThat(heard)
                 .containsExactly(
                         List.of("it has ended"),
@@ -32,10 +33,10 @@ class TroublesTest {
     void whoeverBeginsToListenHearsWhatWasWrongBefore() {
         var heard = new ArrayList<List<String>>();
         var troubles = new Troubles();
-        troubles.tell("port", Optional.of("somebody has it"));
-        troubles.begin(heard::add);
-        troubles.tell("port", Optional.of("somebody has it"));
-        troubles.tell("port", Optional.empty());
+        troubles.tell(Condition.Code.SIDECAR_FAILING, "port", Optional.of("somebody has it"));
+        troubles.listen(Sentences.to(heard::add));
+        troubles.tell(Condition.Code.SIDECAR_FAILING, "port", Optional.of("somebody has it"));
+        troubles.tell(Condition.Code.SIDECAR_FAILING, "port", Optional.empty());
         assertThat(heard).containsExactly(List.of("somebody has it"), List.of());
     }
 }

@@ -67,10 +67,6 @@ final class Der {
         return tag;
     }
 
-    byte[] content() {
-        return content.clone();
-    }
-
     List<Der> elements() {
         var elements = new ArrayList<Der>();
         for (var input = ByteBuffer.wrap(content); input.hasRemaining(); ) {

@@ -3,9 +3,16 @@ package io.matriarch.cluster.sharding;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.drain.Reconnection;
+import io.matriarch.protocol.internal.job.RestoreQuery;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,7 +103,28 @@ final class ChangedClusters implements ClusterGateway {
     }
 
     @Override
-    public CompletionStage<DriftReport> drift(ClusterName cluster) {
-        return live.drift(cluster);
+    public CompletionStage<CommandAnswer> execute(
+            ClusterName cluster, ClusterCommand command, Attribution by, Supplier<Duration> left) {
+        return live.execute(cluster, command, by, left);
+    }
+
+    @Override
+    public CompletionStage<DriftReport> drift(ClusterName cluster, List<CatalogObject> drops) {
+        return live.drift(cluster, drops);
+    }
+
+    @Override
+    public CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
+        return live.catalog(instance, archivesFirst, query);
+    }
+
+    @Override
+    public CompletionStage<Reconnection> reconnect(InstanceId instance) {
+        return live.reconnect(instance);
+    }
+
+    @Override
+    public CompletionStage<List<ClusterView>> allWithRemoved() {
+        return live.allWithRemoved();
     }
 }

@@ -105,11 +105,6 @@ public final class ShardedClusters implements ClusterGateway {
     }
 
     @Override
-    public CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command, Attribution by) {
-        return execute(cluster, new EntityRequests.Order(command, Optional.of(by), Optional.empty()));
-    }
-
-    @Override
     public CompletionStage<CommandAnswer> execute(
             ClusterName cluster, ClusterCommand command, Attribution by, Supplier<Duration> left) {
         return execute(cluster, new EntityRequests.Order(command, Optional.of(by), Optional.of(left)));
@@ -136,20 +131,10 @@ public final class ShardedClusters implements ClusterGateway {
     }
 
     @Override
-    public CompletionStage<DriftReport> drift(ClusterName cluster) {
-        return drift(cluster, List.of());
-    }
-
-    @Override
     public CompletionStage<DriftReport> drift(ClusterName cluster, List<CatalogObject> drops) {
         return entity(cluster)
                 .<DriftReport>ask(replyTo -> new ClusterActor.FindDrift(drops, replyTo), DRIFT_PATIENCE)
                 .exceptionally(_ -> DriftReport.unknown("the request timed out"));
-    }
-
-    @Override
-    public CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst) {
-        return catalog(instance, archivesFirst, Optional.empty());
     }
 
     @Override

@@ -31,8 +31,6 @@ public record Problem(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Violation> errors,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> condition) {
 
-    public static final String MEDIA_TYPE = "application/problem+json";
-
     public Problem {
         errors = List.copyOf(errors);
     }

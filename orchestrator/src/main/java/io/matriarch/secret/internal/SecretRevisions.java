@@ -1,6 +1,6 @@
 package io.matriarch.secret.internal;
 
-import io.matriarch.agent.AgentJson;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.ClusterName;
@@ -56,8 +56,8 @@ public final class SecretRevisions {
             SortedMap<String, Change> changes,
             RandomGenerator random) {
         var id = HexFormat.of().toHexDigits(random.nextLong());
-        store.put(cluster, DECLARED + id, new Secret(AgentJson.write(new Declared(declared))));
-        store.put(cluster, PENDING + id, new Secret(AgentJson.write(new Pending(changes))));
+        store.put(cluster, DECLARED + id, new Secret(ProtocolJson.write(new Declared(declared))));
+        store.put(cluster, PENDING + id, new Secret(ProtocolJson.write(new Pending(changes))));
         return withId(settings, id);
     }
 
@@ -112,7 +112,7 @@ public final class SecretRevisions {
                 .flatMap(id -> store.get(cluster, prefix + id))
                 .map(Secret::value)
                 .filter(json -> !json.isEmpty())
-                .map(json -> AgentJson.read(json, type));
+                .map(json -> ProtocolJson.read(json, type));
     }
 
     public static Optional<String> id(ClusterSettings settings) {

@@ -31,7 +31,7 @@ public record BackedUpHerd(Herd herd, StoreServers stores) implements AutoClosea
         var cluster = new BackedUpHerd(Herd.of(2, "", settings, new TreeMap<>(), declared.backupSecrets()), stores);
         try {
             cluster.herd.bootstrap(1);
-            stores.run(cluster.files().command(cluster.primary().settings(), "stanza-create"));
+            stores.run(cluster.files().command(cluster.primary().settings().instance().cluster(), "stanza-create"));
             cluster.primary().execute("CREATE TABLE t (i int)");
             return cluster;
         } catch (RuntimeException | AssertionError failed) {

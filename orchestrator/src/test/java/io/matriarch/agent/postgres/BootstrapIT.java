@@ -19,6 +19,7 @@ import io.matriarch.protocol.spec.DatabaseSpec;
 import io.matriarch.protocol.spec.Interior;
 import io.matriarch.protocol.spec.ListenSpec;
 import io.matriarch.protocol.spec.RoleSpec;
+import io.matriarch.testing.Roles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -69,17 +70,7 @@ class BootstrapIT {
                 7,
                 List.of(new RoleName("dbrole_admin")),
                 Optional.of("it's \\ mine"));
-        var database = new DatabaseSpec(
-                new DatabaseName("my app"),
-                Optional.of(OWNER),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                20,
-                true,
-                List.of("Inner"),
-                List.of("plpgsql"),
-                Optional.of("the app's"));
+        var database = new DatabaseSpec(new DatabaseName("my app"), Optional.of(OWNER), Optional.empty(), Optional.empty(), Optional.empty(), 20, true, List.of("Inner"), List.of("plpgsql"), Optional.of("the app's"), Optional.empty());
         var settings = Herd.declared(ClusterSettings.defaults(), 0, List.of(role), List.of(database), new TreeMap<>());
         try (var herd = Herd.of(1, "", settings, passwords)) {
             herd.bootstrap(1);
@@ -319,32 +310,12 @@ class BootstrapIT {
     void whatCannotBeDoneIsNamedAndTheRestIsDone() throws SQLException {
         var passwords = new TreeMap<RoleName, Secret>();
         passwords.put(OWNER, PASSWORD);
-        var stranger = new DatabaseSpec(
-                new DatabaseName("a"),
-                Optional.of(new RoleName("nobody-knows")),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                -1,
-                false,
-                List.of(),
-                List.of(),
-                Optional.empty());
-        var exotic = new DatabaseSpec(
-                new DatabaseName("b"),
-                Optional.of(OWNER),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                -1,
-                false,
-                List.of(),
-                List.of("no_such_extension"),
-                Optional.empty());
+        var stranger = new DatabaseSpec(new DatabaseName("a"), Optional.of(new RoleName("nobody-knows")), Optional.empty(), Optional.empty(), Optional.empty(), -1, false, List.of(), List.of(), Optional.empty(), Optional.empty());
+        var exotic = new DatabaseSpec(new DatabaseName("b"), Optional.of(OWNER), Optional.empty(), Optional.empty(), Optional.empty(), -1, false, List.of(), List.of("no_such_extension"), Optional.empty(), Optional.empty());
         var settings = Herd.declared(
                 ClusterSettings.defaults(),
                 0,
-                List.of(RoleSpec.login(OWNER, 1)),
+                List.of(Roles.login(OWNER, 1)),
                 List.of(stranger, exotic),
                 new TreeMap<>());
         try (var herd = Herd.of(1, "", settings, passwords)) {

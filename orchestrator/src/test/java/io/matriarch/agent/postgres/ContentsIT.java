@@ -146,7 +146,7 @@ class ContentsIT {
             var leader = running(herd);
 
             Herd.assertDone(leader.server().converge());
-            assertThat(leader.server().drift(Herd.LIMIT)).isEqualTo(DriftReport.NONE);
+            assertThat(leader.server().drift(Herd.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
             leader.executeIn("later", "SELECT 'a'::public.citext");
             leader.executeIn("shop", "SELECT 'a'::public.citext");
         }
@@ -171,7 +171,7 @@ class ContentsIT {
                     CREATE OPERATOR public.|| (LEFTARG = text, RIGHTARG = text, FUNCTION = public.joined);
                     ALTER DATABASE shop SET search_path = public, pg_catalog""");
 
-            assertThat(leader.server().drift(Herd.LIMIT)).isEqualTo(DriftReport.NONE);
+            assertThat(leader.server().drift(Herd.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
 
             var extended = Inventories.orders(inventory.formatted(", schemas: [ till ], extensions: [ citext ]"))
                     .spec()
@@ -223,9 +223,9 @@ class ContentsIT {
                         """);
         try (var herd = Herd.of(2, "", declared.spec().settings(), declared.passwords())) {
             var leader = running(herd);
-            assertThat(leader.server().drift(Herd.LIMIT).problem()).contains("roles and databases are being applied");
+            assertThat(leader.server().drift(Herd.LIMIT, List.of()).problem()).contains("roles and databases are being applied");
             Herd.assertDone(leader.server().converge());
-            assertThat(leader.server().drift(Herd.LIMIT)).isEqualTo(DriftReport.NONE);
+            assertThat(leader.server().drift(Herd.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
 
             leader.execute(
                     "DROP ROLE clerk",
@@ -235,7 +235,7 @@ class ContentsIT {
                     "SELECT pg_drop_replication_slot('pg_herd_2')");
             leader.executeIn("shop", "DROP EXTENSION hstore", "DROP FUNCTION matriarch.password_of(text)");
 
-            var drift = leader.server().drift(Herd.LIMIT);
+            var drift = leader.server().drift(Herd.LIMIT, List.of());
             assertThat(drift.problem()).isEmpty();
             assertThat(drift.differences().stream().map(what -> what.substring(0, what.indexOf(':'))))
                     .containsExactly(
@@ -253,7 +253,7 @@ class ContentsIT {
                     .noneMatch(what -> what.contains("SCRAM") || what.contains("hush") || what.contains("'"));
 
             Herd.assertDone(leader.apply());
-            assertThat(leader.server().drift(Herd.LIMIT)).isEqualTo(DriftReport.NONE);
+            assertThat(leader.server().drift(Herd.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
             assertThat(leader.query("SELECT rolcreaterole FROM pg_roles WHERE rolname = 'app'"))
                     .isEqualTo("f");
         }

@@ -167,7 +167,7 @@ public final class StoreServers implements AutoCloseable {
 
     String run(List<String> words) {
         var ran = new ProgramRunner(Herd.account(), directory).run(words, Herd.LIMIT);
-        if (ran instanceof Commands.Ran.Exited exited && exited.succeeded()) {
+        if (ran instanceof ProgramRunner.Ran.Exited exited && exited.succeeded()) {
             return exited.output();
         }
         throw new AssertionError(words + ": " + ran);

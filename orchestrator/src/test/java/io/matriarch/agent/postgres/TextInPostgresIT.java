@@ -302,7 +302,7 @@ final class TextInPostgresIT {
         var drops = server().drops(declared.spec().settings());
         declare(declared);
         Herd.assertDone(server().apply(declared.spec().settings(), drops));
-        assertThat(server().server().drift(Herd.LIMIT)).isEqualTo(DriftReport.NONE);
+        assertThat(server().server().drift(Herd.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
     }
 
     private static void declare(DeclaredCluster declared) {

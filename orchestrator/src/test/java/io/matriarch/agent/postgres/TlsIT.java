@@ -109,7 +109,7 @@ class TlsIT {
                 TlsConfig.Mode.REQUIRED,
                 offers,
                 List.of());
-        assertDone(animal.server().reconfigure(before.with(tls)));
+        assertDone(animal.server().reconfigure(before.withTls(Optional.of(tls))));
         return tls;
     }
 }

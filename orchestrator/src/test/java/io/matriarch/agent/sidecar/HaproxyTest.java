@@ -34,7 +34,7 @@ class HaproxyTest {
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>());
-        return Haproxy.of(new Situation(
+        return TestSidecars.haproxy(new Situation(
                         config, Optional.of(self.instance()), false, Optional.empty(), false, Optional.empty()))
                 .orElseThrow();
     }

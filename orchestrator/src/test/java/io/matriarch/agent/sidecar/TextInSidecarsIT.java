@@ -9,11 +9,11 @@ import static io.matriarch.testing.SpecialText.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.matriarch.agent.AgentJson;
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.explain.internal.access.AccessNotices;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.Inventories;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Member;
@@ -175,7 +175,7 @@ final class TextInSidecarsIT {
                         .formatted(yaml(i < names.size() ? names.get(i) : "service" + i), 7000 + i, yaml(path)));
 
         try (var agent = new ServerSocket(0, 1024, InetAddress.ofLiteral(LOOPBACK))) {
-            var files = Haproxy.of(situation(Inventories.orders(
+            var files = TestSidecars.haproxy(situation(Inventories.orders(
                             "pg_default_services: " + services,
                             "patroni_port: " + agent.getLocalPort(),
                             "haproxy_exporter_port: " + port)))
@@ -206,7 +206,7 @@ final class TextInSidecarsIT {
                         some, (text, i) -> "{ name: s%d, port: %d, options: %s }".formatted(i, 7000 + i, yaml(text)));
         var options = accepted(texts, services);
         Function<List<String>, List<String>> otherLines =
-                some -> Haproxy.of(situation(Inventories.orders(services.apply(some))))
+                some -> TestSidecars.haproxy(situation(Inventories.orders(services.apply(some))))
                         .orElseThrow()
                         .files()
                         .getOrDefault("haproxy.cfg", "")
@@ -228,11 +228,11 @@ final class TextInSidecarsIT {
         var tagged = situation(Inventories.orders(values.apply(accepted)));
         var plain = situation(Inventories.orders());
 
-        assertThat(AgentJson.read(PatroniKeys.tags(tagged.config()).toString(), JsonNode.class))
+        assertThat(ProtocolJson.read(PatroniKeys.tags(tagged.config()).toString(), JsonNode.class))
                 .map(JsonNode::textValue)
                 .isEqualTo(accepted);
-        assertThat(Haproxy.of(tagged)).isEqualTo(Haproxy.of(plain));
-        assertThat(Pgbouncer.of(tagged)).isEqualTo(Pgbouncer.of(plain));
+        assertThat(TestSidecars.haproxy(tagged)).isEqualTo(TestSidecars.haproxy(plain));
+        assertThat(TestSidecars.poolers(tagged)).isEqualTo(TestSidecars.poolers(plain));
     }
 
     private static List<String> requestLines(ServerSocket agent, int count) {
@@ -250,7 +250,7 @@ final class TextInSidecarsIT {
     }
 
     private void startPgbouncer(DeclaredCluster declared) throws IOException {
-        write(Pgbouncer.of(situation(declared)).getFirst());
+        write(TestSidecars.poolers(situation(declared)).getFirst());
         start("pgbouncer $([ \"$(id -u)\" != 0 ] || echo -u postgres) pgbouncer.ini");
         Eventually.asserting(TIMEOUT, () -> assertThat(log()).containsAnyOf("process up", "FATAL"));
         assertThat(log()).contains("process up");

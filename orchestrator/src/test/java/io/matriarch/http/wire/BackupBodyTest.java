@@ -53,7 +53,7 @@ class BackupBodyTest {
         var leader = scene.state().leader().orElseThrow().instance();
         scene.state().instances().keySet().forEach(instance -> seen(instance, "expired", "kept"));
         seen(leader, "kept");
-        assertThat(allOf(BackupSpec.LOCAL.in(BUCKET)))
+        assertThat(allOf(BackupSpec.LOCAL.withS3(Optional.of(BUCKET))))
                 .singleElement()
                 .satisfies(backup -> assertThat(backup.label()).isEqualTo("kept"))
                 .satisfies(backup -> assertThat(backup.instance()).isEqualTo(leader.value()));

@@ -7,9 +7,6 @@ import java.io.OutputStream;
 @FunctionalInterface
 public interface AuditLog {
 
-    /** Of a server that has no database. */
-    AuditLog EMPTY = _ -> _ -> {};
-
     /**
      * The log up to now.
      *

@@ -22,13 +22,8 @@ public interface EventLog {
     /** The state after the event with number {@code sequence}, or after the last when there are fewer. */
     StateAt at(ClusterName cluster, long sequence);
 
-    /** The state after the last event that happened at or before {@code time}. */
-    StateAt at(ClusterName cluster, Instant time);
-
     /** The last snapshot up to the event with number {@code sequence}; empty if there is none, or that one cannot be read. */
-    default Optional<StateAt> snapshot(ClusterName cluster, long sequence) {
-        return Optional.empty();
-    }
+    Optional<StateAt> snapshot(ClusterName cluster, long sequence);
 
     /** Whether the state after any event satisfies {@code condition}. */
     default boolean anyState(ClusterName cluster, Predicate<ClusterState> condition) {

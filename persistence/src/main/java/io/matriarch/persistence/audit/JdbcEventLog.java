@@ -163,11 +163,6 @@ public final class JdbcEventLog implements EventLog {
     }
 
     @Override
-    public StateAt at(ClusterName cluster, Instant time) {
-        return Replay.asOf(cluster, all(cluster), time);
-    }
-
-    @Override
     public Optional<StateAt> snapshot(ClusterName cluster, long sequence) {
         return transactions.run("read a snapshot of " + cluster, connection -> {
             try (var statement = connection.prepareStatement(SNAPSHOT)) {

@@ -39,13 +39,9 @@ public final class Replay {
      * The state after the last event that happened at or before {@code time}. Clocks of orchestrators may differ, so an event may
      * bear an earlier time than the one before it: then both belong to the state.
      *
-     * @param entries in order and from the first on
+     * @param entries in order, and those that follow {@code start}
      * @throws IllegalArgumentException when the entries are out of order
      */
-    public static StateAt asOf(ClusterName cluster, Iterator<Entry> entries, Instant time) {
-        return asOf(nothing(cluster), entries, time);
-    }
-
     static StateAt asOf(StateAt start, Iterator<Entry> entries, Instant time) {
         var state = start;
         var then = state;

@@ -42,7 +42,7 @@ public final class ReplayIndex {
         return snapshots.at(cluster, sequence).orElseGet(() -> fromMemory(cluster, sequence));
     }
 
-    /** As {@link EventLog#at(ClusterName, Instant)}, but see {@link SnapshotReplay#at(ClusterName, Instant)}. */
+    /** The state after the last event that happened at or before {@code time}, but see {@link SnapshotReplay#at(ClusterName, Instant)}. */
     public EventLog.StateAt at(ClusterName cluster, Instant time) {
         return snapshots.at(cluster, time).orElseGet(() -> fromMemory(cluster, time));
     }

@@ -11,9 +11,6 @@ import java.util.TreeSet;
 /** Whether the state that an actor lives by is the one that its events tell. */
 public sealed interface Verification {
 
-    /** The number of the last event in the live state. */
-    long sequence();
-
     /** They are equal. */
     record Holds(long sequence) implements Verification {}
 
@@ -32,11 +29,6 @@ public sealed interface Verification {
      * @param replayed as JSON; empty when the part is absent
      */
     record Difference(String path, String live, String replayed) {}
-
-    /** Compares a live state with the one that a log tells as of the same event. */
-    static Verification of(StateAt live, EventLog log) {
-        return of(live, log.at(live.state().name(), live.sequence()));
-    }
 
     /** Compares a live state with a replayed one. */
     static Verification of(StateAt live, StateAt replayed) {

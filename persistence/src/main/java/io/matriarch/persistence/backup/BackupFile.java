@@ -18,15 +18,6 @@ public record BackupFile(Path path) {
     }
 
     /**
-     * Writes the file with mode 0600. It gets its name only when it is on disk and has been read back.
-     *
-     * @return the number of rows in each table
-     */
-    public SortedMap<String, Long> write(Source source, boolean overwrite, Progress progress) {
-        return create(source, overwrite, progress).rows();
-    }
-
-    /**
      * What a backup holds.
      *
      * @param rows by table
@@ -34,7 +25,7 @@ public record BackupFile(Path path) {
      */
     public record Contents(SortedMap<String, Long> rows, Optional<String> keyId) {}
 
-    /** As {@link #write}. */
+    /** Writes the file with mode 0600. It gets its name only when it is on disk and has been read back. */
     public Contents create(Source source, boolean overwrite, Progress progress) {
         var census = file().write(source, overwrite, part -> census(part, progress));
         return new Contents(census.rowsByTable(), census.keyId());

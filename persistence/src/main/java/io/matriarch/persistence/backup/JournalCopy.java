@@ -32,20 +32,10 @@ public final class JournalCopy {
      *
      * @param rows by table
      * @param events of each cluster; all of them have been replayed
-     * @param key what was done about the key of its secrets; empty where that was not asked for
+     * @param key what was done about the key of its secrets
      */
     public record Copied(
-            SortedMap<String, Long> rows, SortedMap<ClusterName, Long> events, Optional<KeyTransfer.Result> key) {}
-
-    /** The last step of a copy, inside its transaction. */
-    private interface KeyStep extends Transactions.Work<Optional<KeyTransfer.Result>> {
-
-        KeyStep NONE = _ -> Optional.empty();
-
-        static KeyStep of(KeyTransfer transfer) {
-            return connection -> Optional.of(transfer.run(connection));
-        }
-    }
+            SortedMap<String, Long> rows, SortedMap<ClusterName, Long> events, KeyTransfer.Result key) {}
 
     /** Writes the journal as of one moment, while others go on writing to it. Leaves {@code out} open. */
     public static void backup(DataSource journal, OutputStream out, Progress progress) throws IOException {
@@ -67,17 +57,11 @@ public final class JournalCopy {
         }
     }
 
-    /** Loads a backup into an empty journal, completely or not at all. The file is checked before the database is opened. */
-    public static Copied restore(BackupFile file, JournalConfig target, Progress progress) {
-        return restore(file, target, KeyStep.NONE, progress);
-    }
-
-    /** The same, and makes the secrets readable with the target's key file. */
+    /**
+     * Loads a backup into an empty journal, completely or not at all, and makes the secrets readable with the target's key file. The file is
+     * checked before the database is opened.
+     */
     public static Copied restore(BackupFile file, JournalConfig target, KeyTransfer key, Progress progress) {
-        return restore(file, target, KeyStep.of(key), progress);
-    }
-
-    private static Copied restore(BackupFile file, JournalConfig target, KeyStep key, Progress progress) {
         var census = file.census(progress);
         try {
             return load(BackupFormat.rows(file.path()), census, Optional.empty(), target, key, progress);
@@ -86,17 +70,11 @@ public final class JournalCopy {
         }
     }
 
-    /** Copies a journal into an empty one, and commits only if every cluster replays to the same state in both. */
-    public static Copied migrate(JournalConfig source, JournalConfig target, Progress progress) {
-        return migrate(source, target, KeyStep.NONE, progress);
-    }
-
-    /** The same, and makes the secrets readable with the target's key file. */
+    /**
+     * Copies a journal into an empty one, and makes the secrets readable with the target's key file. Commits only if every cluster replays to
+     * the same state in both.
+     */
     public static Copied migrate(JournalConfig source, JournalConfig target, KeyTransfer key, Progress progress) {
-        return migrate(source, target, KeyStep.of(key), progress);
-    }
-
-    private static Copied migrate(JournalConfig source, JournalConfig target, KeyStep key, Progress progress) {
         if (source.url().equals(target.url())) {
             throw new JournalException("source and target are the same journal, " + source.url());
         }
@@ -135,7 +113,7 @@ public final class JournalCopy {
             Census expected,
             Optional<EventLog> original,
             JournalConfig target,
-            KeyStep key,
+            KeyTransfer key,
             Progress progress)
             throws IOException {
         var created = h2File(target).filter(Files::notExists);
@@ -153,7 +131,7 @@ public final class JournalCopy {
                 }
                 compare(tables, expected, progress);
                 var events = replay(new JdbcEventLog(OpenTransaction.of(connection)), original, progress);
-                var transferred = key.on(connection);
+                var transferred = key.run(connection);
                 connection.commit();
                 return new Copied(expected.rowsByTable(), events, transferred);
             } catch (JournalException | UnreadableEventException | IllegalArgumentException refused) {

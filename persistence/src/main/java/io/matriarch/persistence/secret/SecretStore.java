@@ -26,26 +26,14 @@ public interface SecretStore {
     void forget(ClusterName cluster, long sequence);
 
     /** Sets a secret unless it has one. A store that is shared does this atomically. */
-    default void putIfAbsent(ClusterName cluster, String name, Secret secret) {
-        if (get(cluster, name).isEmpty()) {
-            put(cluster, name, secret);
-        }
-    }
+    void putIfAbsent(ClusterName cluster, String name, Secret secret);
 
     /** Sets a secret if its value is {@code expected}. A store that is shared does this atomically. */
-    default void replace(ClusterName cluster, String name, Secret expected, Secret secret) {
-        if (get(cluster, name).filter(expected::equals).isPresent()) {
-            put(cluster, name, secret);
-        }
-    }
+    void replace(ClusterName cluster, String name, Secret expected, Secret secret);
 
-    /** Deletes a secret, if it exists. A store that cannot delete one overwrites it with the empty text. */
-    default void delete(ClusterName cluster, String name) {
-        get(cluster, name).ifPresent(value -> replace(cluster, name, value, new Secret("")));
-    }
+    /** Deletes a secret, if it exists. */
+    void delete(ClusterName cluster, String name);
 
-    /** The names that begin with {@code prefix}, of all clusters; none in a store that cannot list them. */
-    default SortedMap<ClusterName, List<String>> names(String prefix) {
-        return new TreeMap<>();
-    }
+    /** The names that begin with {@code prefix}, of all clusters. */
+    SortedMap<ClusterName, List<String>> names(String prefix);
 }

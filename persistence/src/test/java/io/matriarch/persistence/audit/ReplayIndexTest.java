@@ -45,11 +45,6 @@ class ReplayIndexTest {
         }
 
         @Override
-        public StateAt at(ClusterName cluster, Instant time) {
-            return Replay.asOf(cluster, journal.iterator(), time);
-        }
-
-        @Override
         public Optional<StateAt> snapshot(ClusterName cluster, long sequence) {
             return Optional.ofNullable(snapshots.floor(sequence)).map(taken -> at(cluster, taken));
         }
@@ -70,7 +65,7 @@ class ReplayIndexTest {
             for (var point = 0; point < 55; point++) {
                 var time = Instant.EPOCH.plusSeconds(point);
                 assertThat(index.at(CLUSTER, point)).isEqualTo(log.at(CLUSTER, point));
-                assertThat(index.at(CLUSTER, time)).isEqualTo(log.at(CLUSTER, time));
+                assertThat(index.at(CLUSTER, time)).isEqualTo(Replay.asOf(Replay.nothing(CLUSTER), journal.iterator(), time));
             }
             append(1 + count + random.nextInt(10));
         }
@@ -87,7 +82,7 @@ class ReplayIndexTest {
             for (var point = 0; point < 65; point++) {
                 var time = Instant.EPOCH.plusSeconds(point);
                 assertThat(index.at(CLUSTER, point)).isEqualTo(log.at(CLUSTER, point));
-                assertThat(index.at(CLUSTER, time)).isEqualTo(log.at(CLUSTER, time));
+                assertThat(index.at(CLUSTER, time)).isEqualTo(Replay.asOf(Replay.nothing(CLUSTER), journal.iterator(), time));
             }
             assertThat(index.at(CLUSTER, Long.MAX_VALUE)).isEqualTo(log.at(CLUSTER, Long.MAX_VALUE));
         }

@@ -38,7 +38,7 @@ class ReplayTest {
 
     @Test
     void takesAllEventsUpToTheLastOneBeforeATime() {
-        var state = Replay.asOf(CLUSTER, pausedThenResumedByASlowClock.iterator(), TIME.minusMillis(10));
+        var state = Replay.asOf(Replay.nothing(CLUSTER), pausedThenResumedByASlowClock.iterator(), TIME.minusMillis(10));
         assertThat(state.sequence()).isEqualTo(2);
         assertThat(state.state().paused()).isFalse();
     }

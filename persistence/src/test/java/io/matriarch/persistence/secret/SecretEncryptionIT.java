@@ -254,7 +254,7 @@ class SecretEncryptionIT {
     }
 
     private static Outcome outcome(JournalCopy.Copied copied) {
-        return copied.key().orElseThrow().outcome();
+        return copied.key().outcome();
     }
 
     private static List<String> column(JournalDatabase database, String sql) {

@@ -121,11 +121,6 @@ public record PostgresReport(
         return withParameters(Optional.of(others));
     }
 
-    /** The same of a standby that replays like that. */
-    public PostgresReport with(Replay other) {
-        return withReplay(Optional.of(other));
-    }
-
     /** Nothing is known, or there is no data directory. */
     public static PostgresReport of(ServerState state) {
         return new PostgresReport(
@@ -319,13 +314,7 @@ public record PostgresReport(
     public record Replay(
             boolean paused,
             Optional<Lsn> upstreamEnd,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Startup> startup) {
-
-        /** One that says nothing of its startup process. */
-        public Replay(boolean paused, Optional<Lsn> upstreamEnd) {
-            this(paused, upstreamEnd, Optional.empty());
-        }
-    }
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Startup> startup) {}
 
     /** What the startup process of a standby does, by its wait event. */
     public enum Startup {

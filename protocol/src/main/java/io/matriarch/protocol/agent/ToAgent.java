@@ -131,11 +131,6 @@ public sealed interface ToAgent {
     record FindDrift(
             long question,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<CatalogObject>> drops) implements ToAgent {
-
-        /** For a plan that drops nothing. */
-        public FindDrift(long question) {
-            this(question, Optional.empty());
-        }
     }
 
     /**
@@ -163,9 +158,6 @@ public sealed interface ToAgent {
             boolean archivesFirst,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RestoreQuery> query)
             implements ToAgent {
-        public ReadCatalog(long question, boolean archivesFirst) {
-            this(question, archivesFirst, Optional.empty());
-        }
     }
 
     /** Have PgBouncer renew its server connections; answered by {@link FromAgent.Reconnected}. */

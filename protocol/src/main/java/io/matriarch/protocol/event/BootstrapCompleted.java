@@ -20,15 +20,4 @@ public record BootstrapCompleted(
         Instant at,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Recovered> recovered)
         implements ClusterEvent {
-
-    /** Of a cluster without {@code pg_pitr}. */
-    public BootstrapCompleted(
-            OperationId operation,
-            Epoch epoch,
-            InstanceId leader,
-            SystemIdentifier system,
-            Timeline timeline,
-            Instant at) {
-        this(operation, epoch, leader, system, timeline, at, Optional.empty());
-    }
 }

@@ -22,15 +22,4 @@ public record InstanceJoined(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> lastRebuiltIn,
         Instant at)
         implements ClusterEvent {
-
-    /** Of an instance of which it is not known whether it was rebuilt. */
-    public InstanceJoined(
-            InstanceId instance, Timeline timeline, String how, Optional<QuarantinedWal> quarantined, Instant at) {
-        this(instance, timeline, how, quarantined, Optional.empty(), at);
-    }
-
-    /** Without quarantined WAL. */
-    public InstanceJoined(InstanceId instance, Timeline timeline, String how, Instant at) {
-        this(instance, timeline, how, Optional.empty(), at);
-    }
 }

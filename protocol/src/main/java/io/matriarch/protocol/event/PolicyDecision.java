@@ -15,7 +15,4 @@ public interface PolicyDecision {
 
     /** The same event, short enough for a log line. */
     ClusterEvent withoutInputs();
-
-    /** When it was decided: the policy's {@code now}. */
-    Instant at();
 }

@@ -24,12 +24,6 @@ public record RecordedHistory(
         Optional<GivenUp> givenUp,
         Optional<Boolean> standbyCluster) {
 
-    /** Of a cluster that accepts writes. */
-    public static RecordedHistory of(Timeline timeline, GivenUp givenUp) {
-        return new RecordedHistory(
-                timeline, Optional.empty(), Optional.empty(), Optional.of(givenUp), Optional.empty());
-    }
-
     public static RecordedHistory ofStandbyCluster(Optional<GivenUp> givenUp) {
         return new RecordedHistory(new Timeline(1), Optional.empty(), Optional.empty(), givenUp, Optional.of(true));
     }

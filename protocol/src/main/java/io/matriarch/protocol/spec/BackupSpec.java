@@ -67,11 +67,6 @@ public record BackupSpec(
                 Optional.empty());
     }
 
-    /** The same in a bucket. */
-    public BackupSpec in(S3Spec bucket) {
-        return withS3(Optional.of(bucket));
-    }
-
     /** The same, whose secrets were changed so often; what needs none has no revision. */
     public BackupSpec withRevisions(int ofAccess, int ofCipher) {
         return with().s3(s3.map(bucket -> bucket.withSecretRevision(ofAccess)))

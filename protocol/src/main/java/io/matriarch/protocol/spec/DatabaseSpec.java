@@ -32,49 +32,8 @@ public record DatabaseSpec(
         extensions = List.copyOf(extensions);
     }
 
-    /** One without details. */
-    public DatabaseSpec(
-            DatabaseName name,
-            Optional<RoleName> owner,
-            Optional<String> template,
-            Optional<String> encoding,
-            Optional<String> locale,
-            int connectionLimit,
-            boolean revokeConnect,
-            List<String> schemas,
-            List<String> extensions,
-            Optional<String> comment) {
-        this(
-                name,
-                owner,
-                template,
-                encoding,
-                locale,
-                connectionLimit,
-                revokeConnect,
-                schemas,
-                extensions,
-                comment,
-                Optional.empty());
-    }
-
     /** What few declare. */
     public DatabaseDetails more() {
         return details.orElse(DatabaseDetails.NONE);
-    }
-
-    /** A database with PostgreSQL's defaults, owned by {@code owner}. */
-    public static DatabaseSpec ownedBy(DatabaseName name, RoleName owner) {
-        return new DatabaseSpec(
-                name,
-                Optional.of(owner),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                -1,
-                false,
-                List.of(),
-                List.of(),
-                Optional.empty());
     }
 }

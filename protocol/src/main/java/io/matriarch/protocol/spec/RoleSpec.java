@@ -72,12 +72,6 @@ public record RoleSpec(
         return details.orElse(RoleDetails.NONE);
     }
 
-    /** A role that may log in, with PostgreSQL's defaults for the rest. */
-    public static RoleSpec login(RoleName name, int passwordRevision) {
-        return new RoleSpec(
-                name, passwordRevision, true, false, false, false, true, false, false, -1, List.of(), Optional.empty());
-    }
-
     /** The same role with other details. */
     RoleSpec mapDetails(UnaryOperator<RoleDetails> change) {
         return withDetails(details.map(change));

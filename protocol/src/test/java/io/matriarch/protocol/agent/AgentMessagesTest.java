@@ -83,7 +83,7 @@ class AgentMessagesTest {
                         new ToAgent.Cancel(new OperationId("op-1")),
                         new ToAgent.Replied(3, RestReply.of(RestReply.Status.REFUSED, "paused")),
                         new ToAgent.Upgrade(new UpgradeMessage.Fetch(OPERATION, FIRST, 7)),
-                        new ToAgent.FindDrift(7),
+                        new ToAgent.FindDrift(7, Optional.empty()),
                         new ToAgent.Reconnect(7),
                         new ToAgent.StopConsumers(List.of(
                                 new ConsumerFinding("feed", new Timeline(2), new Lsn(64), Optional.of(new Lsn(640))))),
@@ -97,7 +97,7 @@ class AgentMessagesTest {
                                                 Optional.empty(),
                                                 Optional.of(16_384L)))),
                                 "mark"),
-                        new ToAgent.ReadCatalog(7, true),
+                        new ToAgent.ReadCatalog(7, true, Optional.empty()),
                         new ToAgent.Jobs(new JobOrders(
                                 List.of(new SideJob(new OperationId("op-1"), new SideJob.Check(), Instant.EPOCH)),
                                 List.of(),
@@ -194,7 +194,7 @@ class AgentMessagesTest {
     }
 
     private static AgentConfig config() {
-        var settings = ClusterSettings.defaults().withRoles(List.of(RoleSpec.login(new RoleName("app"), 1)));
+        var settings = ClusterSettings.defaults().withRoles(List.of(new RoleSpec(new RoleName("app"), 1, true, false, false, false, true, false, false, -1, List.of(), Optional.empty())));
         return new AgentConfig(
                 FIRST,
                 ADDRESS,

@@ -387,9 +387,8 @@ class ClusterStateTest {
                 new ClusterRegistered(CLUSTER, ClusterSettings.defaults(), T),
                 new InstanceAdded(new InstanceSpec(FIRST, new NodeAddress("10.0.0.1"), DeclaredRole.PRIMARY), T),
                 new InstanceAdded(new InstanceSpec(SECOND, new NodeAddress("10.0.0.2"), DeclaredRole.REPLICA), T),
-                new BootstrapCompleted(
-                        new OperationId("op-1"), new Epoch(1), FIRST, new SystemIdentifier("7"), new Timeline(1), T),
-                new InstanceJoined(SECOND, new Timeline(1), "streamed", T)));
+                new BootstrapCompleted(new OperationId("op-1"), new Epoch(1), FIRST, new SystemIdentifier("7"), new Timeline(1), T, Optional.empty()),
+                new InstanceJoined(SECOND, new Timeline(1), "streamed", Optional.empty(), Optional.empty(), T)));
     }
 
     private static LeaderSuspected suspected() {

@@ -203,9 +203,8 @@ final class RandomEvents {
             case 3 -> new InstanceRemoved(d.id(), false, d.at());
             case 4 -> new BootstrapStarted(d.operationId(), d.epochOf(), d.id(), d.at());
             case 5 ->
-                new BootstrapCompleted(
-                        d.operationId(), d.epochOf(), d.id(), new SystemIdentifier("7"), d.timeline(), d.at());
-            case 6 -> new InstanceJoined(d.id(), d.timeline(), "streamed", d.at());
+                new BootstrapCompleted(d.operationId(), d.epochOf(), d.id(), new SystemIdentifier("7"), d.timeline(), d.at(), Optional.empty());
+            case 6 -> new InstanceJoined(d.id(), d.timeline(), "streamed", Optional.empty(), Optional.empty(), d.at());
             case 7 -> new InstanceLost(d.id(), "silence", d.at());
             case 8 -> new LeaderSuspected(d.epochOf(), d.id(), d.at(), List.of(), d.at());
             case 9 -> new LeaderRecovered(d.epochOf(), d.id(), "answers", Optional.empty(), d.at());

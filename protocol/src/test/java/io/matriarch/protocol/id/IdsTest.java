@@ -61,19 +61,6 @@ class IdsTest {
     }
 
     @Property
-    void aServiceReadsBackWhatItPrints(@ForAll("clusterNames") String cluster) {
-        var service = new ServiceName(new ClusterName(cluster), "primary");
-
-        assertThat(ServiceName.parse(service.toString())).isEqualTo(service);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "primary", "-primary", "orders-", "orders-pri mary"})
-    void refusesWhatIsNoService(String name) {
-        assertThatIllegalArgumentException().isThrownBy(() -> ServiceName.parse(name));
-    }
-
-    @Property
     void anLsnReadsBackWhatItPrints(@ForAll long value) {
         assertThat(Lsn.parse(new Lsn(value).toString())).isEqualTo(new Lsn(value));
     }

@@ -26,12 +26,6 @@ public final class Corpus {
 
     private Corpus() {}
 
-    /** Hears of each regression that was run. */
-    @FunctionalInterface
-    public interface Listener {
-        void on(StoredPlan plan, TrialResult result);
-    }
-
     /** All of them, in the order of the index. */
     public static List<StoredPlan> all() {
         return names().stream().map(Corpus::read).toList();
@@ -40,14 +34,6 @@ public final class Corpus {
     /** The one of that name. */
     public static Optional<StoredPlan> named(String name) {
         return names().stream().filter(name::equals).findFirst().map(Corpus::read);
-    }
-
-    /** Runs them all, each with its own seed and bounds. */
-    public static void run(TrialRunner runner, TrialSettings defaults, Listener listener) {
-        for (var plan : all()) {
-            listener.on(
-                    plan, runner.run(defaults.of(plan), plan.plan(), plan.seed().orElse(1), History.Precision.MOMENTS));
-        }
     }
 
     static List<String> names() {

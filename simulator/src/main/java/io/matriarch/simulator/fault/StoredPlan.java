@@ -48,9 +48,4 @@ public record StoredPlan(
                 OptionalLong.empty(),
                 plan);
     }
-
-    /** With a name and the reason for keeping it. */
-    public StoredPlan named(String newName, String reason) {
-        return new StoredPlan(Optional.of(newName), Optional.of(reason), profile, seed, rto, rpoBytes, plan, workload);
-    }
 }

@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -149,5 +151,19 @@ final class SshMeasurement {
 
         @Override
         public void forget(ClusterName cluster, long sequence) {}
+
+        @Override
+        public void putIfAbsent(ClusterName cluster, String name, Secret secret) {}
+
+        @Override
+        public void replace(ClusterName cluster, String name, Secret expected, Secret secret) {}
+
+        @Override
+        public void delete(ClusterName cluster, String name) {}
+
+        @Override
+        public SortedMap<ClusterName, List<String>> names(String prefix) {
+            return new TreeMap<>();
+        }
     }
 }

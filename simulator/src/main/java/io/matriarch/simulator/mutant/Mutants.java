@@ -41,11 +41,6 @@ public final class Mutants {
                 Mutants.class.getClassLoader());
     }
 
-    /** How many there are. */
-    public int count() {
-        return mutants.size();
-    }
-
     /**
      * Runs all of them.
      *

@@ -22,36 +22,6 @@ import java.util.function.Function;
  */
 public final class SettingsFile {
 
-    /** Every key with its default. */
-    public static final String EXAMPLE = """
-            # Settings for matriarch simulate --config FILE. Every key is optional.
-
-            # Maximum write outage of a failover in seconds, 9 to 3600.
-            pg_rto = 30
-            # Maximum bytes of acknowledged WAL that a failover may lose: above 0 is async mode, and 0 is strict quorum mode.
-            # Without it, commits wait for a standby while one keeps up, as in a cluster with default settings.
-            # pg_rpo = 1048576
-
-            # Instances per cluster, 2 to 9; each trial picks a random number in this range.
-            nodes { least = 3, most = 5 }
-
-            # One-way network latency between two hosts: median and 99th percentile.
-            network { p50 = 0.2ms, p99 = 2ms }
-
-            # WAL bytes per second from each client, up to 33554432; 0 means five small transactions per second.
-            write_rate = 0
-            # Add a client on the primary's host to the two remote clients. It keeps writing when that host is partitioned.
-            local_client = true
-            # Heavy-tailed delays of up to 5 s in fsync, PostgreSQL, agents and the orchestrator.
-            heavy_tails = false
-
-            # PostgreSQL and etcd timings measured by scripts/calibrate; an absolute path, or relative to this file.
-            # calibration = "calibration.json"
-
-            # Fault profile; --profile overrides it. Some profiles, such as quorum, set their own pg_rpo.
-            # profile = "single-fault"
-            """;
-
     private SettingsFile() {}
 
     /**

@@ -1,6 +1,6 @@
 package io.matriarch.simulator.standin;
 
-import io.matriarch.agent.AgentJson;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.EtcdLeaderLease;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -96,12 +96,12 @@ public final class StandInFleet {
     public Consumer<String> connect(InstanceId instance, Consumer<String> toOrchestrator) {
         var deltas = new ReportDeltas();
         return line -> {
-            var message = AgentJson.read(line, ToAgent.class);
+            var message = ProtocolJson.read(line, ToAgent.class);
             // Reports go to the consumer that came with the hello.
             var sendsDeltas = message instanceof ToAgent.Hello hello
                     && hello.reportDeltas().equals(Optional.of(ReportDeltas.FORMAT));
             Consumer<FromAgent> channel = answer -> toOrchestrator.accept(
-                    sendsDeltas ? deltas.write(answer, AgentJson::write) : AgentJson.write(answer));
+                    sendsDeltas ? deltas.write(answer, ProtocolJson::write) : ProtocolJson.write(answer));
             thread.execute(() -> agent(instance).receive(message, channel));
         };
     }

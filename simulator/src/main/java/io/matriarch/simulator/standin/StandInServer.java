@@ -111,6 +111,6 @@ final class StandInServer {
                 Optional.empty(),
                 SUPPLIES,
                 Optional.of(parameters),
-                standby.map(end -> new PostgresReport.Replay(false, Optional.of(end))));
+                standby.map(end -> new PostgresReport.Replay(false, Optional.of(end), Optional.empty())));
     }
 }

@@ -30,7 +30,6 @@ record ClientDoor(Node node) implements Server {
     private static void translate(WriteAnswer answer, Answers answers) {
         switch (answer) {
             case WriteAnswer.Committed(var timeline, var end) -> answers.committed(timeline, end);
-            case WriteAnswer.CommittedLocally _ -> answers.broken("the wait for standbys was cancelled");
             case WriteAnswer.Refused(var why) -> answers.refused(why);
             case WriteAnswer.Broken(var why) -> answers.broken(why);
         }

@@ -10,14 +10,4 @@ package io.matriarch.simulator.trial;
  * @param processorNanos of all trials done
  */
 public record Progress(long done, long total, long violated, long elapsedNanos, long processorNanos) {
-
-    /** By the clock on the wall. */
-    public double trialsPerSecond() {
-        return elapsedNanos == 0 ? 0 : done / (elapsedNanos / 1e9);
-    }
-
-    /** What one core would do, had it nothing else to do. */
-    public double trialsPerSecondAndCore() {
-        return processorNanos == 0 ? 0 : done / (processorNanos / 1e9);
-    }
 }

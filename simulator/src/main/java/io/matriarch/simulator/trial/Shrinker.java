@@ -52,24 +52,6 @@ public final class Shrinker {
         this.listener = listener;
     }
 
-    /** A shrinker whose trials are real ones of the same seed and settings. */
-    public static Shrinker of(
-            TrialRunner runner,
-            TrialSettings settings,
-            long seed,
-            Invariant invariant,
-            int mostTrials,
-            Listener listener) {
-        return new Shrinker(
-                plan -> runner.run(settings, plan, seed, History.Precision.MOMENTS).violations().stream()
-                        .map(Violation::invariant)
-                        .toList(),
-                invariant,
-                settings.leastNodes(),
-                mostTrials,
-                listener);
-    }
-
     /** Hears of each plan that is smaller than those before and still fails. */
     @FunctionalInterface
     public interface Listener {

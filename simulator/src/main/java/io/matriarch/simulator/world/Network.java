@@ -46,7 +46,6 @@ public final class Network {
         private double loss;
         private double duplication;
         private double slowness = 1;
-        private long lastArrivalNanos;
         private long distanceNanos;
 
         private Way(Place from, Place to) {
@@ -176,15 +175,5 @@ public final class Network {
                 arrival.run();
             }
         });
-    }
-
-    /** Sends one message of an ordered stream such as a TCP connection: it arrives after all that were sent before on this way. */
-    public void sendInOrder(Place from, Place to, Runnable arrival) {
-        var way = way(from, to);
-        if (!way.passes()) {
-            return;
-        }
-        way.lastArrivalNanos = Math.max(way.lastArrivalNanos, time.nowNanos() + way.drawNanos());
-        arrive(way, way.lastArrivalNanos, arrival);
     }
 }

@@ -56,24 +56,4 @@ class CorpusTest {
                         .allSatisfy(fault -> assertThat(fault.at())
                                 .isLessThan(DEFAULTS.of(plan).room())));
     }
-
-    @Test
-    void eachIsRunWithItsOwnSeedAndBounds() {
-        var ran = new ArrayList<StoredPlan>();
-        var rtos = new ArrayList<Duration>();
-        TrialRunner runner = (settings, plan, seed, precision, extra) -> {
-            rtos.add(settings.cluster().rto());
-            return new TrialResult(seed, plan, List.of(), List.of(), List.of(), 0, 0, 0, new TreeMap<>());
-        };
-        Corpus.run(runner, DEFAULTS, (plan, result) -> {
-            assertThat(result.plan()).isEqualTo(plan.plan());
-            assertThat(result.seed()).isEqualTo(plan.seed().orElse(1));
-            ran.add(plan);
-        });
-        assertThat(ran).isEqualTo(Corpus.all());
-        assertThat(rtos)
-                .isEqualTo(Corpus.all().stream()
-                        .map(plan -> plan.rto().orElse(Duration.ofSeconds(30)))
-                        .toList());
-    }
 }

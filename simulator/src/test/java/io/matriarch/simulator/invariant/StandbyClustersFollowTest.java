@@ -29,6 +29,7 @@ import io.matriarch.simulator.history.Happening.CommandGiven;
 import io.matriarch.simulator.history.Happening.JournalRead;
 import io.matriarch.simulator.history.Happening.StreamingEnded;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class StandbyClustersFollowTest {
@@ -53,10 +54,9 @@ class StandbyClustersFollowTest {
                 .pledges(A, 1)
                 .takesKey(A, 1)
                 .streams(A, OUTSIDE)
-                .persists(new BootstrapCompleted(
-                        story.operation(), new Epoch(1), A, new SystemIdentifier("7"), new Timeline(1), story.now()));
+                .persists(new BootstrapCompleted(story.operation(), new Epoch(1), A, new SystemIdentifier("7"), new Timeline(1), story.now(), Optional.empty()));
         for (var id : List.of(B, C)) {
-            story.streams(id, A).persists(new InstanceJoined(id, new Timeline(1), "streams", story.now()));
+            story.streams(id, A).persists(new InstanceJoined(id, new Timeline(1), "streams", Optional.empty(), Optional.empty(), story.now()));
         }
         return story.happens(new Built()).at(10);
     }

@@ -146,12 +146,11 @@ public final class Story {
                 .takesKey(A, 1)
                 .works(A, 1, new ServerWork.StartPrimary())
                 .becomesWritable(A, 1, 1, 0)
-                .persists(new BootstrapCompleted(
-                        story.operation(), new Epoch(1), A, new SystemIdentifier("7"), new Timeline(1), story.now()));
+                .persists(new BootstrapCompleted(story.operation(), new Epoch(1), A, new SystemIdentifier("7"), new Timeline(1), story.now(), Optional.empty()));
         for (var id : List.of(B, C)) {
             story.pledges(id, 1)
                     .streams(id, A)
-                    .persists(new InstanceJoined(id, new Timeline(1), "streams", story.now()));
+                    .persists(new InstanceJoined(id, new Timeline(1), "streams", Optional.empty(), Optional.empty(), story.now()));
         }
         return story.at(10).happens(new Happening.Built());
     }
@@ -636,7 +635,7 @@ public final class Story {
                 .decides(epoch, from, to)
                 .pledges(to, epoch)
                 .takesKey(to, epoch)
-                .works(to, epoch, new ServerWork.Promote(Duration.ofSeconds(10)))
+                .works(to, epoch, new ServerWork.Promote(Duration.ofSeconds(10), Optional.empty()))
                 .becomesWritable(to, epoch, epoch - 1, forkedAt)
                 .hearsLeaderOf(epoch, to, forkedAt)
                 .completes(epoch, to, epoch);

@@ -2,6 +2,7 @@ package io.matriarch.simulator.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.simulator.calibration.GuessedCalibration;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import io.matriarch.simulator.fault.StoredPlan;
@@ -46,7 +47,7 @@ class KnownMutantsTest {
     @Test
     void drawsThePlansOfAllSeeds() {
         var settings = io.matriarch.simulator.trial.TrialSettings.defaults(
-                io.matriarch.simulator.calibration.Calibration.guessed());
+                io.matriarch.simulator.calibration.GuessedCalibration.guessed());
         for (var mutant : KnownMutants.all()) {
             assertThat(List.of(1L, 2L, 3L))
                     .allSatisfy(seed -> assertThat(mutant.exposure().plan(settings, seed))
@@ -57,7 +58,7 @@ class KnownMutantsTest {
     @Test
     void isFollowedByDrillsThatCanBeKeptAndReadAgain() {
         var drills = Drills.all(io.matriarch.simulator.trial.TrialSettings.defaults(
-                io.matriarch.simulator.calibration.Calibration.guessed()));
+                io.matriarch.simulator.calibration.GuessedCalibration.guessed()));
         assertThat(drills).hasSizeGreaterThan(100);
         assertThat(drills).extracting(StoredPlan::name).doesNotHaveDuplicates();
         assertThat(drills)

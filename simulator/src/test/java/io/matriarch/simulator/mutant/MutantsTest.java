@@ -21,7 +21,7 @@ class MutantsTest {
                 (said, seed) -> seed == 2 || (said.contains("false") && seed >= 2) ? List.of(BREACH) : List.of());
 
         assertThat(result.outcome()).isEqualTo(new MutantOutcome.Caught("LOSS_WITHIN_RPO", "lost 5 bytes", 3, 3));
-        assertThat(result.isCaught()).isTrue();
+        assertThat(result.outcome()).isInstanceOf(MutantOutcome.Caught.class);
     }
 
     @Test

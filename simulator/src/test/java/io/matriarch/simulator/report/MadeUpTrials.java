@@ -1,6 +1,7 @@
 package io.matriarch.simulator.report;
 
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.calibration.GuessedCalibration;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
@@ -19,7 +20,7 @@ import java.util.TreeMap;
 /** Results that no simulation had a part in, the same every time. */
 public final class MadeUpTrials {
 
-    public static final TrialSettings SETTINGS = TrialSettings.defaults(Calibration.guessed());
+    public static final TrialSettings SETTINGS = TrialSettings.defaults(GuessedCalibration.guessed());
 
     private static final BuildInfo BUILD = new BuildInfo("0.1.0", "0123456789ab");
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.config.ConfigError;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.Delay;
+import io.matriarch.simulator.calibration.GuessedCalibration;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.settings.SettingsReading.Invalid;
@@ -22,15 +23,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SettingsFileTest {
 
-    private static final TrialSettings DEFAULTS = TrialSettings.defaults(Calibration.guessed());
+    private static final TrialSettings DEFAULTS = TrialSettings.defaults(GuessedCalibration.guessed());
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit fills it in
     private Path directory;
 
     @Test
-    void theExampleSaysWhatTheDefaultsAre() {
-        var settings = loaded(SettingsFile.EXAMPLE);
+    void theExampleSaysWhatTheDefaultsAre() throws IOException {
+        var settings = loaded(example());
         assertThat(settings.profile()).isEmpty();
         assertThat(settings.trial().calibration().network())
                 .isEqualTo(DEFAULTS.calibration().network());
@@ -41,13 +42,8 @@ class SettingsFileTest {
     }
 
     @Test
-    void theExampleLiesAmongTheDocuments() throws IOException {
-        assertThat(Path.of("..", "docs", "simulate.conf")).hasContent(SettingsFile.EXAMPLE);
-    }
-
-    @Test
-    void whatIsCommentedOutInTheExampleCanBeRead() {
-        var settings = loaded(SettingsFile.EXAMPLE.replaceAll("# (?=[a-z]+ = )", ""));
+    void whatIsCommentedOutInTheExampleCanBeRead() throws IOException {
+        var settings = loaded(example().replaceAll("# (?=[a-z]+ = )", ""));
         assertThat(settings.profile()).contains(Profile.named("single-fault"));
         assertThat(settings.trial().calibration().name()).contains("calibration.json");
     }
@@ -149,6 +145,10 @@ class SettingsFileTest {
         if (file.endsWith("bad.json")) {
             throw new IllegalArgumentException("no calibration");
         }
-        return Calibration.guessed().withNetwork(file.toString(), Delay.ofMillis(1, 2));
+        return GuessedCalibration.guessed().withNetwork(file.toString(), Delay.ofMillis(1, 2));
+    }
+
+    private static String example() throws IOException {
+        return Files.readString(Path.of("..", "docs", "simulate.conf"));
     }
 }

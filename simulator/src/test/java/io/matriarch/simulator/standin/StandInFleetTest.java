@@ -2,8 +2,10 @@ package io.matriarch.simulator.standin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.AgentJson;
 import io.matriarch.failover.Timings;
+import io.matriarch.json.ProtocolJson;
+import io.matriarch.lease.EtcdCaller;
+import io.matriarch.lease.EtcdSpace;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
@@ -116,11 +118,11 @@ class StandInFleetTest {
 
     private void send(InstanceId instance, ToAgent message) {
         fleet.connect(instance, line -> {
-                    if (AgentJson.read(line, FromAgent.class) instanceof FromAgent.Reported(var report)) {
+                    if (ProtocolJson.read(line, FromAgent.class) instanceof FromAgent.Reported(var report)) {
                         reports.add(report);
                     }
                 })
-                .accept(AgentJson.write(message));
+                .accept(ProtocolJson.write(message));
     }
 
     private AgentReport last(InstanceId instance) {
@@ -195,5 +197,26 @@ class StandInFleetTest {
 
         @Override
         public void close() {}
+
+        @Override
+        public Optional<EtcdCaller> caller() {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean recordLag(LeaseHandle lease, boolean ahead, Duration patience) {
+            return false;
+        }
+
+        @Override
+        public Optional<EtcdSpace> space(Duration patience) {
+            return Optional.empty();
+        }
+
+        @Override
+        public void compact(long revision, Duration patience) {}
+
+        @Override
+        public void configure(ClusterSettings settings) {}
     }
 }

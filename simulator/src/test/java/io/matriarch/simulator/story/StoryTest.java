@@ -118,7 +118,7 @@ class StoryTest {
                 seconds(21.002),
                 new Happening.PledgeSaved(PG2, new Pledge(NEXT, Optional.empty(), Optional.empty(), List.of())));
         story.on(seconds(21.003), new Happening.KeyTaken("pg-sim-2", NEXT, 99));
-        var promote = new ServerWork.Promote(Duration.ofSeconds(10));
+        var promote = new ServerWork.Promote(Duration.ofSeconds(10), Optional.empty());
         story.on(seconds(21.004), new Happening.WorkBegun(PG2, promote, NEXT));
         story.on(seconds(21.09), new Happening.BecameWritable(PG2, SECOND, FIRST, new Lsn(0x300)));
         story.on(seconds(21.091), new Happening.WorkEnded(PG2, promote, new WorkResult.Plain(new Outcome.Done())));

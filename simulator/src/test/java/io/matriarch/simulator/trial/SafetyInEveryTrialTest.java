@@ -18,6 +18,7 @@ import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -57,7 +58,7 @@ class SafetyInEveryTrialTest {
         return List.of(
                 new Happening.EpochRecorded(new Epoch(9), one.value(), 1),
                 new Happening.EpochRecorded(new Epoch(8), other.value(), 1),
-                new Happening.WorkBegun(one, new ServerWork.Promote(Duration.ofSeconds(1)), new Epoch(7)),
+                new Happening.WorkBegun(one, new ServerWork.Promote(Duration.ofSeconds(1), Optional.empty()), new Epoch(7)),
                 new Happening.BecameWritable(one, first, first, Lsn.ZERO),
                 new Happening.WriteAcknowledged(1, one, first, new Lsn(100), 0),
                 new Happening.BecameWritable(other, first, first, Lsn.ZERO),
@@ -65,7 +66,7 @@ class SafetyInEveryTrialTest {
                 new Happening.WriteAcknowledged(3, one, first, new Lsn(200), 0),
                 new Happening.DataReplaced(one, "clone", false),
                 new Happening.EventPersisted(
-                        "journal", 2, "writer", new InstanceJoined(other, first, "streams", Instant.EPOCH)),
+                        "journal", 2, "writer", new InstanceJoined(other, first, "streams", Optional.empty(), Optional.empty(), Instant.EPOCH)),
                 new Happening.AgentEnded(one, "broken: an exception"));
     }
 }

@@ -69,22 +69,6 @@ class ShrinkerTest {
     }
 
     @Test
-    void runsTrialsOfTheSameSeedOnClustersThatTheSettingsAllow() {
-        var settings = TrialSettings.defaults(Calibration.guessed());
-        TrialRunner runner = (given, plan, seed, precision, extra) -> {
-            assertThat(given).isEqualTo(settings);
-            assertThat(seed).isEqualTo(17);
-            return has(plan, FaultKind.SWITCHOVER)
-                    ? FakeTrials.broken(seed, plan, BROKEN)
-                    : FakeTrials.passed(seed, plan);
-        };
-        var smallest =
-                Shrinker.of(runner, settings, 17, BROKEN, 1_000, (_, _) -> {}).shrink(PLAN);
-        assertThat(smallest.orElseThrow())
-                .isEqualTo(new FaultPlan(3, List.of(fault(4_000, 0, new Fault.Switchover()))));
-    }
-
-    @Test
     void hasNothingToSayOfAPlanThatDoesNotFail() {
         assertThat(new Shrinker(_ -> List.of(), BROKEN, 3, 1_000, (_, _) -> {}).shrink(PLAN))
                 .isEmpty();

@@ -3,6 +3,7 @@ package io.matriarch.simulator.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.calibration.GuessedCalibration;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class TrialSettingsTest {
 
-    private static final TrialSettings USUAL = TrialSettings.defaults(Calibration.guessed());
+    private static final TrialSettings USUAL = TrialSettings.defaults(GuessedCalibration.guessed());
 
     private static TrialSettings withAFaultAt(int seconds) {
         var fault = new PlannedFault(

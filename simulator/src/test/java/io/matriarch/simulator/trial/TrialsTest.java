@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.calibration.GuessedCalibration;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.history.History.Precision;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TrialsTest {
 
-    private static final TrialSettings SETTINGS = TrialSettings.defaults(Calibration.guessed());
+    private static final TrialSettings SETTINGS = TrialSettings.defaults(GuessedCalibration.guessed());
     private static final FaultPlan PLAN = new FaultPlan(3, List.of());
 
     @ParameterizedTest
@@ -87,8 +88,6 @@ class TrialsTest {
                 .run(new Seeds(1, 20), _ -> false, (_, now) -> progress.add(now));
         assertThat(progress.getFirst()).isEqualTo(new Progress(1, 20, 0, 500_000_000, 1_000_000));
         assertThat(progress.getLast()).isEqualTo(new Progress(20, 20, 2, 10_000_000_000L, 20_000_000));
-        assertThat(progress.getLast().trialsPerSecond()).isEqualTo(2);
-        assertThat(progress.getLast().trialsPerSecondAndCore()).isEqualTo(1_000);
     }
 
     @Test

@@ -29,15 +29,7 @@ class NetworkTest {
     }
 
     @Test
-    void anOrderedStreamKeepsItsOrderAndOthersNeedNot() {
-        for (var i = 0; i < 100; i++) {
-            var number = i;
-            network.sendInOrder(HERE, THERE, () -> arrived.add(number));
-        }
-        passAll();
-        assertThat(arrived).isEqualTo(IntStream.range(0, 100).boxed().toList());
-
-        arrived.clear();
+    void messagesNeedNotKeepTheirOrder() {
         for (var i = 0; i < 100; i++) {
             var number = i;
             network.send(HERE, THERE, () -> arrived.add(number));

@@ -1,8 +1,8 @@
 package io.matriarch.agent.internal.access;
 
-import io.matriarch.agent.AgentJson;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.spec.AccessSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ public record AcceptedRules(Optional<AccessSpec> accepted, Optional<AccessSpec> 
     /** A file that a crash has damaged is replaced by the next check. */
     public static AcceptedRules of(Home home) {
         try {
-            return AgentJson.read(Files.readString(file(home)), AcceptedRules.class);
+            return ProtocolJson.read(Files.readString(file(home)), AcceptedRules.class);
         } catch (IOException | IllegalArgumentException missingOrDamaged) {
             return UNKNOWN;
         }
@@ -34,7 +34,7 @@ public record AcceptedRules(Optional<AccessSpec> accepted, Optional<AccessSpec> 
     }
 
     public void store(Home home, ServerFiles files) throws IOException {
-        files.update(file(home), AgentJson.write(this));
+        files.update(file(home), ProtocolJson.write(this));
     }
 
     private static Path file(Home home) {

@@ -1,10 +1,10 @@
 package io.matriarch.agent.internal.access;
 
-import io.matriarch.agent.AgentJson;
 import io.matriarch.agent.postgres.AccessRules;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.runtime.Ticker;
@@ -99,7 +99,7 @@ public final class AccessWatch {
             if (isNew) {
                 use(next);
                 changed.run();
-                files.configure(file(), AgentJson.write(next.catalog()));
+                files.configure(file(), ProtocolJson.write(next.catalog()));
             }
             conditions.accept(READING, Optional.empty());
             conditions.accept(RULES, problem(config, next));
@@ -144,7 +144,7 @@ public final class AccessWatch {
     /** A file that a crash has damaged is replaced by the next reading. */
     private RoleCatalog stored() {
         try {
-            return AgentJson.read(Files.readString(file()), RoleCatalog.class);
+            return ProtocolJson.read(Files.readString(file()), RoleCatalog.class);
         } catch (IOException | IllegalArgumentException missingOrDamaged) {
             return RoleCatalog.UNKNOWN;
         }

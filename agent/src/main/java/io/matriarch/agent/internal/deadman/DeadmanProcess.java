@@ -19,11 +19,6 @@ import java.util.List;
  */
 public record DeadmanProcess(Path socket, Path data, Path agent) {
 
-    /** With the agent's directory beside the data directory. */
-    public DeadmanProcess(Path socket, Path data) {
-        this(socket, data, data.resolveSibling("agent"));
-    }
-
     private static final Duration KILL_PATIENCE = Duration.ofSeconds(2);
     private static final Duration BETWEEN_KILLS = Duration.ofMillis(5);
 

@@ -19,13 +19,8 @@ public interface IntegrityWork {
     /** Does not block. */
     void order(JobOrders orders);
 
-    /** Blocks for less than a minute. */
-    Catalog catalog(ServerSettings settings, boolean archivesFirst);
-
-    /** The same for one restore. Its check lasts as long as the repository takes. */
-    default Catalog catalog(ServerSettings settings, boolean archivesFirst, Optional<RestoreQuery> query) {
-        return catalog(settings, archivesFirst);
-    }
+    /** Blocks for less than a minute, except that the check of a restore lasts as long as the repository takes. */
+    Catalog catalog(ServerSettings settings, boolean archivesFirst, Optional<RestoreQuery> query);
 
     /** The agent ends. Branches keep running for the next one. */
     void stop();

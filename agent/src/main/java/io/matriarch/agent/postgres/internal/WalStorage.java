@@ -15,44 +15,6 @@ import java.util.Optional;
 /** Checks and repairs of one server's WAL (docs/storage.md). Calls block; {@link #verify}, {@link #publish} and {@link #relay} may run beside other calls. */
 public interface WalStorage {
 
-    /** Of a server whose files cannot be examined. */
-    WalStorage UNCHECKED = new WalStorage() {
-        @Override
-        public Replay awaitReplay(Lsn target) {
-            return new Replay(Optional.of(target), false);
-        }
-
-        @Override
-        public Check repair(Optional<Lsn> replayed, Optional<Lsn> target, List<Upstream> members) {
-            return new Check.Intact();
-        }
-
-        @Override
-        public Check verify(List<Upstream> members) {
-            return new Check.Intact();
-        }
-
-        @Override
-        public Discard assess(Upstream upstream, DiscardRule.Grounds grounds) {
-            return new Discard.Known(Optional.empty(), Optional.empty());
-        }
-
-        @Override
-        public Outcome quarantine(DiscardedWal wal) {
-            return new Outcome.Done();
-        }
-
-        @Override
-        public Outcome publish(Timeline timeline, GivenUp givenUp) {
-            return new Outcome.Done();
-        }
-
-        @Override
-        public Outcome relay(Timeline timeline, Upstream source) {
-            return new Outcome.Done();
-        }
-    };
-
     /** Removes what blocks a standby's replay, and waits a fraction of a second for it to reach {@code target}. */
     Replay awaitReplay(Lsn target);
 

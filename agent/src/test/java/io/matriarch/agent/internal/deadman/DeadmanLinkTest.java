@@ -37,7 +37,7 @@ class DeadmanLinkTest {
     @BeforeEach
     void begin(@TempDir Path home) throws IOException {
         Files.createDirectory(home.resolve("agent"));
-        process = new DeadmanProcess(home.resolve("agent/deadman.sock"), home.resolve("data"));
+        process = new DeadmanProcess(home.resolve("agent/deadman.sock"), home.resolve("data"), home.resolve("agent"));
     }
 
     @AfterEach

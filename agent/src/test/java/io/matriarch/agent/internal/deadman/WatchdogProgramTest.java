@@ -49,7 +49,7 @@ class WatchdogProgramTest {
         agent = Files.createDirectory(home.resolve("agent"));
         data = Files.createDirectory(home.resolve("volume")).toRealPath();
         watchdog =
-                new DeadmanProcess(agent.resolve("deadman.sock"), Files.createSymbolicLink(home.resolve("data"), data));
+                new DeadmanProcess(agent.resolve("deadman.sock"), Files.createSymbolicLink(home.resolve("data"), data), agent);
     }
 
     @AfterEach

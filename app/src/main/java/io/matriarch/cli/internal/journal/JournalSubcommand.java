@@ -125,7 +125,7 @@ abstract class JournalSubcommand implements Callable<Integer> {
                 copied.events().values().stream().mapToLong(Long::longValue).sum();
         var verified = "verified by replay: clusters %d, events %d"
                 .formatted(copied.events().size(), events);
-        var key = copied.key().orElseThrow();
+        var key = copied.key();
         var keyFile = target.keyFile().path();
         key.keyId()
                 .ifPresent(id -> json.put("keyId", id)

@@ -70,12 +70,12 @@ class BackupTimesTest {
                 .contains(BackupType.INCR);
         var bucket = new S3Spec("s3", Optional.empty(), "eu", "pgsql", true, "me", 1, Optional.empty(), true);
         assertThat(BackupTimes.due(
-                        BackupSpec.LOCAL.in(bucket), ledSince, ledSince, Optional.of(archive()), soon, LONG_AGO, soon))
+                        BackupSpec.LOCAL.withS3(Optional.of(bucket)), ledSince, ledSince, Optional.of(archive()), soon, LONG_AGO, soon))
                 .isEmpty();
         var gap = new ArchiveReport(
                 archive().backups(), Optional.empty(), Optional.empty(), Optional.of("000000020000000000000009"));
         assertThat(BackupTimes.due(
-                        BackupSpec.LOCAL.in(bucket), ledSince, ledSince, Optional.of(gap), soon, LONG_AGO, soon))
+                        BackupSpec.LOCAL.withS3(Optional.of(bucket)), ledSince, ledSince, Optional.of(gap), soon, LONG_AGO, soon))
                 .as("WAL is missing in it")
                 .contains(BackupType.INCR);
     }

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 class CatalogDecisionsTest {
 
     private static final ClusterSettings WITH_APP =
-            ClusterSettings.defaults().withRoles(List.of(RoleSpec.login(new RoleName("app"), 1)));
+            ClusterSettings.defaults().withRoles(List.of(new RoleSpec(new RoleName("app"), 1, true, false, false, false, true, false, false, -1, List.of(), Optional.empty())));
     private static final ClusterSettings WITHOUT_SHOP = WITH_APP.withInterior(new Interior(
             List.of(), List.of(Farewell.to(Farewell.Kind.DATABASE, "shop")), Optional.empty(), Optional.empty()));
     private static final CatalogObject SHOP =

@@ -83,7 +83,7 @@ public record StanzaTakeoverResource(RestorePlanning planning) {
         }
         var state = context.state();
         return planning.gateway()
-                .catalog(state.leader().orElseThrow().instance(), false)
+                .catalog(state.leader().orElseThrow().instance(), false, Optional.empty())
                 .thenApply(catalog -> {
                     var plan = StanzaTakeoverPlan.of(
                             state.settings().around().backups().orElseThrow(),

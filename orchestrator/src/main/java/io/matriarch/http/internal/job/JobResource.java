@@ -162,7 +162,7 @@ public record JobResource(RestorePlanning planning) {
                 .distinct()
                 .toList();
         var chosen = planning.gateway()
-                .catalog(leader.instance(), true)
+                .catalog(leader.instance(), true, Optional.empty())
                 .thenCompose(_ -> planning.firstAble(hosts, check))
                 .thenApply(id -> new ClusterCommand.StartJob(command.work(), Optional.of(id), command.dryRun()));
         var failsOnRecord = command.work() instanceof SideJob.Drill && !command.dryRun() && !call.isDryRun();

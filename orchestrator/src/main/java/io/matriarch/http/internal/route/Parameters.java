@@ -13,9 +13,9 @@ public final class Parameters {
 
     public static final int LONGEST_IDEMPOTENCY_KEY = 255;
 
-    static final Parameter CLUSTER =
+    public static final Parameter CLUSTER =
             Parameter.path("name", ClusterName.class, "").suchAs("pg-test");
-    static final Parameter INSTANCE = Parameter.path("id", InstanceId.class, "").suchAs("pg-test-2");
+    public static final Parameter INSTANCE = Parameter.path("id", InstanceId.class, "").suchAs("pg-test-2");
     public static final Parameter IF_MATCH = Parameter.header(
             "If-Match",
             String.class,
@@ -56,22 +56,6 @@ public final class Parameters {
                             .formatted(Attribution.LONGEST_REASON))
             .atLeast(1)
             .atMost(Attribution.LONGEST_REASON);
-
-    /** The document describes these once, and refers to them. */
-    public static final List<Parameter> SHARED = List.of(
-            CLUSTER,
-            INSTANCE,
-            IF_MATCH,
-            IDEMPOTENCY_KEY,
-            FROM,
-            DELETE_DATA,
-            SINCE,
-            UNTIL,
-            CANDIDATE,
-            REASON,
-            NO_TERMINATE,
-            DRY_RUN,
-            AGREED);
 
     private Parameters() {}
 }

@@ -3,9 +3,9 @@ package io.matriarch.agent.internal.access;
 import static io.matriarch.inventory.Inventories.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.AgentJson;
 import io.matriarch.agent.internal.access.HbaLine.Client;
 import io.matriarch.agent.postgres.AccessRules;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.spec.ClusterSpec;
 import java.net.InetAddress;
@@ -77,7 +77,7 @@ class PoolerHbaTest {
         assertThat(admits(spec, "app", "postgres", MEMBER)).isTrue();
         catalog = new RoleCatalog(mark, true, List.of(member("clerk", "staff")), List.of("app"));
         assertThat(admits(spec, "app", "postgres", MEMBER)).isFalse();
-        assertThat(AgentJson.read(AgentJson.write(catalog), RoleCatalog.class)).isEqualTo(catalog);
+        assertThat(ProtocolJson.read(ProtocolJson.write(catalog), RoleCatalog.class)).isEqualTo(catalog);
     }
 
     @Test

@@ -198,4 +198,7 @@ final class HandoverScript implements HandoverHosts {
             throw new HandoverFailure(List.of(node.address() + ": " + failure));
         }
     }
+
+    @Override
+    public void storeStandIn(NodeProfile host) {}
 }

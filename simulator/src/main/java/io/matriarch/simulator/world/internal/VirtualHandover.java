@@ -18,6 +18,8 @@ import io.matriarch.simulator.world.node.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -100,5 +102,19 @@ public final class VirtualHandover implements HandoverWork {
 
         @Override
         public void forget(ClusterName cluster, long sequence) {}
+
+        @Override
+        public void putIfAbsent(ClusterName cluster, String name, Secret secret) {}
+
+        @Override
+        public void replace(ClusterName cluster, String name, Secret expected, Secret secret) {}
+
+        @Override
+        public void delete(ClusterName cluster, String name) {}
+
+        @Override
+        public SortedMap<ClusterName, List<String>> names(String prefix) {
+            return new TreeMap<>();
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.matriarch.node.NodeConnector;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.history.Happening;
@@ -41,18 +42,6 @@ public final class VirtualConnector implements NodeConnector {
     private boolean keepingAlive;
     private boolean gone;
     private Executor threads = Runnable::run;
-
-    /** @param nodes who has an address; absent when nobody */
-    public VirtualConnector(
-            Place orchestrator,
-            Function<NodeAddress, Optional<Node>> nodes,
-            VirtualTime time,
-            Chance chance,
-            Calibration calibration,
-            Network network,
-            History history) {
-        this(orchestrator, nodes, time, chance, calibration, network, history, new IssuedConfigs(time).guard());
-    }
 
     /** One whose journal may be older than the configurations on the hosts. */
     public VirtualConnector(
@@ -174,4 +163,7 @@ public final class VirtualConnector implements NodeConnector {
         threads = executor;
         return this;
     }
+
+    @Override
+    public void prefer(ClusterName cluster, boolean preferred) {}
 }

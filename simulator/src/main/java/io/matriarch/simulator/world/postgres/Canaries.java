@@ -38,8 +38,6 @@ final class Canaries {
     private static Outcome outcome(WriteAnswer answer) {
         return switch (answer) {
             case WriteAnswer.Committed _ -> new Outcome.Done();
-            case WriteAnswer.CommittedLocally _ ->
-                new Outcome.Failed("canceling wait for synchronous replication due to user request");
             case WriteAnswer.Refused(var why) -> new Outcome.Failed(why);
             case WriteAnswer.Broken(var why) -> new Outcome.TimedOut(why);
         };

@@ -247,16 +247,6 @@ final class Commits {
         }
     }
 
-    /** Nobody waits for standbys any more; what waits is committed here. */
-    void cancelWaits() {
-        noteLongestWait();
-        while (!unreplicated.isEmpty()) {
-            var commit = unreplicated.poll();
-            commit.answer()
-                    .accept(new WriteAnswer.CommittedLocally(server.data().branch.timeline, new Lsn(commit.end())));
-        }
-    }
-
     // The end
 
     /** Those who wait are sent away; what they wrote goes on. */

@@ -306,11 +306,6 @@ public final class VirtualPostgres {
         server.commits.follow(rule);
     }
 
-    /** Commits that wait for standbys wait no longer: they stay committed here. */
-    public void cancelSyncWaits() {
-        server.whenActing(server.commits::cancelWaits);
-    }
-
     // The truth
 
     /** Whether it acknowledges writes, or would as soon as its processes get to run. */

@@ -14,6 +14,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.calibration.GuessedCalibration;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.time.Chance;
@@ -47,8 +48,8 @@ final class EtcdWorld {
         var chance = new Chance(seed);
         var history = new History(time, History.Precision.WORDS);
         history.listen((_, happening) -> happened.add(happening));
-        network = new Network(time, chance.of("network"), Calibration.guessed().network());
-        etcd = new VirtualEtcd(time, chance, Calibration.guessed(), network, history);
+        network = new Network(time, chance.of("network"), GuessedCalibration.guessed().network());
+        etcd = new VirtualEtcd(time, chance, GuessedCalibration.guessed(), network, history);
         first = etcd.lease(FIRST_PLACE, FIRST, "/pg/");
         second = etcd.lease(Place.of(SECOND), SECOND, "/pg/");
     }

@@ -13,6 +13,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.calibration.GuessedCalibration;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.time.Chance;
@@ -20,6 +21,7 @@ import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
 import io.matriarch.simulator.world.Place;
 import io.matriarch.simulator.world.etcd.VirtualEtcd;
+import io.matriarch.simulator.world.internal.IssuedConfigs;
 import io.matriarch.simulator.world.postgres.VirtualPostgres;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +46,7 @@ final class NodeWorld {
     record Heard(long atNanos, LinkEvent event) {}
 
     final VirtualTime time = new VirtualTime();
-    final Calibration calibration = Calibration.guessed();
+    final Calibration calibration = GuessedCalibration.guessed();
     final Chance chance = new Chance(7);
     final Network network = new Network(time, chance.of("network"), calibration.network());
     final History history = new History(time, History.Precision.WORDS);
@@ -79,7 +81,7 @@ final class NodeWorld {
     }
 
     VirtualConnector connector(Place orchestrator) {
-        return new VirtualConnector(orchestrator, this::at, time, chance, calibration, network, history);
+        return new VirtualConnector(orchestrator, this::at, time, chance, calibration, network, history, new IssuedConfigs(time).guard());
     }
 
     static NodeProfile profile() {

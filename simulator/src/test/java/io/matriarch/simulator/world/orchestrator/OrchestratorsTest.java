@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.HandoverProgress;
 import io.matriarch.cluster.HandoverWork;
 import io.matriarch.cluster.Surroundings;
 import io.matriarch.protocol.agent.Assignment;
@@ -21,6 +22,7 @@ import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.calibration.GuessedCalibration;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
@@ -80,7 +82,7 @@ class OrchestratorsTest {
         var ids = new int[1];
         var chance = new Chance(seed);
         orchestrators =
-                new Orchestrators(runtime, runtime.time(), chance, Calibration.guessed(), history, CLUSTER, number -> {
+                new Orchestrators(runtime, runtime.time(), chance, GuessedCalibration.guessed(), history, CLUSTER, number -> {
                     var mine = new SilentAgents(runtime.time());
                     agents.put(number, mine);
                     return new Surroundings(
@@ -92,7 +94,7 @@ class OrchestratorsTest {
                             () -> new OperationId("op-" + ++ids[0]),
                             instance -> chance.of("supervisor " + instance),
                             Optional.empty(),
-                            HandoverWork.NONE);
+                            (_, done) -> done.accept(new HandoverProgress.Outcome.Failed("no hosts in this test")));
                 });
         orchestrators.whenGone(number -> agents.get(number).cutOff());
     }

@@ -95,4 +95,15 @@ final class SilentAgents implements NodeConnector, LeaderWatch {
 
     @Override
     public void close() {}
+
+    @Override
+    public Link reopen(NodeProfile profile, Duration patience, Consumer<LinkEvent> listener) {
+        return open(profile, listener);
+    }
+
+    @Override
+    public void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener) {}
+
+    @Override
+    public void prefer(ClusterName cluster, boolean preferred) {}
 }

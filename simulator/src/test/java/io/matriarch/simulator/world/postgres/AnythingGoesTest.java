@@ -66,7 +66,7 @@ class AnythingGoesTest {
                 new ServerWork.StartStandby(leader),
                 new ServerWork.StartStandby(leader),
                 new ServerWork.StartAlone(),
-                new ServerWork.Promote(PATIENCE),
+                new ServerWork.Promote(PATIENCE, Optional.empty()),
                 new ServerWork.Follow(leader),
                 new ServerWork.Stop(PATIENCE),
                 new ServerWork.Stop(PATIENCE, Optional.of(Herd.instance(other))),

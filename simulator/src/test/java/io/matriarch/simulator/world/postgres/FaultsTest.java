@@ -7,6 +7,7 @@ import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.simulator.history.Happening;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -262,7 +263,7 @@ class FaultsTest {
         var herd = Herd.streaming(2);
         herd.server(2).hang(true);
 
-        assertThat(herd.outcome(2, new ServerWork.Promote(PATIENCE))).isInstanceOf(Outcome.TimedOut.class);
+        assertThat(herd.outcome(2, new ServerWork.Promote(PATIENCE, Optional.empty()))).isInstanceOf(Outcome.TimedOut.class);
         assertThat(herd.server(2).isWritable()).isFalse();
 
         herd.server(2).hang(false);
@@ -276,7 +277,7 @@ class FaultsTest {
         herd.cutOff(1);
         herd.write(1);
         herd.kill(1);
-        herd.done(2, new ServerWork.Promote(PATIENCE));
+        herd.done(2, new ServerWork.Promote(PATIENCE, Optional.empty()));
         herd.network.heal();
         herd.pass(Duration.ofSeconds(5));
         herd.begin(1, new ServerWork.Rewind(Herd.upstream(2)), _ -> {});

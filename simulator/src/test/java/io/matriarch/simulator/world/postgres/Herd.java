@@ -12,6 +12,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.calibration.GuessedCalibration;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.time.Chance;
@@ -32,7 +33,7 @@ import java.util.function.Consumer;
 final class Herd {
 
     final VirtualTime time = new VirtualTime();
-    final Calibration calibration = Calibration.guessed();
+    final Calibration calibration = GuessedCalibration.guessed();
     final Network network;
     final History history = new History(time, History.Precision.WORDS);
     final List<Happening> happenings = new ArrayList<>();

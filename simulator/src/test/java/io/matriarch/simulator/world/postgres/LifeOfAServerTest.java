@@ -11,6 +11,7 @@ import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.history.Happening;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class LifeOfAServerTest {
@@ -56,13 +57,13 @@ class LifeOfAServerTest {
         var end = herd.server(2).position();
         herd.kill(1);
 
-        herd.done(2, new ServerWork.Promote(Duration.ofSeconds(10)));
+        herd.done(2, new ServerWork.Promote(Duration.ofSeconds(10), Optional.empty()));
 
         assertThat(herd.server(2).isWritable()).isTrue();
         assertThat(herd.server(2).timeline()).contains(new Timeline(2));
         assertThat(herd.happened(Happening.BecameWritable.class).getLast())
                 .isEqualTo(new Happening.BecameWritable(Herd.instance(2), new Timeline(2), new Timeline(1), end));
-        assertThat(herd.outcome(2, new ServerWork.Promote(Duration.ofSeconds(10))))
+        assertThat(herd.outcome(2, new ServerWork.Promote(Duration.ofSeconds(10), Optional.empty())))
                 .isEqualTo(new Outcome.Done());
     }
 

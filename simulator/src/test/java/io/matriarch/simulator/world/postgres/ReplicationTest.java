@@ -29,7 +29,7 @@ class ReplicationTest {
         herd.write(1);
         herd.pass(Duration.ofSeconds(8));
         herd.kill(1);
-        herd.done(2, new ServerWork.Promote(PATIENCE));
+        herd.done(2, new ServerWork.Promote(PATIENCE, Optional.empty()));
         herd.done(2, new ServerWork.Converge());
         herd.done(2, new ServerWork.Checkpoint());
         herd.network.heal();
@@ -164,7 +164,7 @@ class ReplicationTest {
     void aStandbyFollowsTheNewTimelineOfItsUpstream() {
         var herd = Herd.streaming(3);
         herd.kill(1);
-        herd.done(2, new ServerWork.Promote(PATIENCE));
+        herd.done(2, new ServerWork.Promote(PATIENCE, Optional.empty()));
         herd.done(3, new ServerWork.Follow(Herd.upstream(2)));
         herd.pass(Duration.ofSeconds(2));
         assertThat(herd.server(3).upstream()).as("without a slot").isEmpty();
@@ -285,8 +285,8 @@ class ReplicationTest {
     void twoTimelinesOfTheSameNumberAreNotTakenForOne() {
         var herd = Herd.streaming(3);
         herd.kill(1);
-        herd.done(2, new ServerWork.Promote(PATIENCE));
-        herd.done(3, new ServerWork.Promote(PATIENCE));
+        herd.done(2, new ServerWork.Promote(PATIENCE, Optional.empty()));
+        herd.done(3, new ServerWork.Promote(PATIENCE, Optional.empty()));
         var committed = (WriteAnswer.Committed) herd.write(2);
         herd.write(3);
         herd.write(3);
@@ -304,11 +304,11 @@ class ReplicationTest {
     void aStandbyIsLetStreamWhatOnlyHasTheSameNumber() {
         var herd = Herd.streaming(4);
         herd.kill(1);
-        herd.done(2, new ServerWork.Promote(PATIENCE));
+        herd.done(2, new ServerWork.Promote(PATIENCE, Optional.empty()));
         herd.done(2, new ServerWork.Converge());
         herd.done(4, new ServerWork.Follow(Herd.upstream(2)));
         herd.until(() -> herd.server(4).timeline().equals(Optional.of(new Timeline(2))));
-        herd.done(3, new ServerWork.Promote(PATIENCE));
+        herd.done(3, new ServerWork.Promote(PATIENCE, Optional.empty()));
         herd.done(3, new ServerWork.Converge());
         assertThat(herd.happened(Happening.ForksMixed.class)).isEmpty();
 
@@ -334,7 +334,7 @@ class ReplicationTest {
 
         herd.kill(1);
         var before = herd.time.nowNanos();
-        herd.done(2, new ServerWork.Promote(PATIENCE));
+        herd.done(2, new ServerWork.Promote(PATIENCE, Optional.empty()));
         assertThat(herd.time.nowNanos() - before).isGreaterThan(2_000_000_000L);
     }
 

@@ -58,18 +58,4 @@ class SyncRuleTest {
         herd.until(() -> answer.get() != null);
         assertThat(answer.get()).isInstanceOf(WriteAnswer.Committed.class);
     }
-
-    @Test
-    void aCancelledWaitIsCommittedHereAlone() {
-        var herd = synchronous();
-        herd.cutOff(1);
-        var answer = herd.beginWrite(1);
-        herd.pass(Duration.ofSeconds(1));
-
-        herd.server(1).cancelSyncWaits();
-
-        var local = (WriteAnswer.CommittedLocally) Objects.requireNonNull(answer.get());
-        assertThat(herd.server(1).holds(local.timeline(), local.end())).isTrue();
-        assertThat(herd.server(2).holds(local.timeline(), local.end())).isFalse();
-    }
 }

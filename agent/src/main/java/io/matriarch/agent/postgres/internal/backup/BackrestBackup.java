@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.backup;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
@@ -203,13 +202,13 @@ public final class BackrestBackup {
                         "repo-ls",
                         "backup/" + job.settings().instance().cluster()),
                 SHORT_COMMAND);
-        return zone.after(listed instanceof Commands.Ran.Exited exited ? exited.output() : "");
+        return zone.after(listed instanceof ProgramRunner.Ran.Exited exited ? exited.output() : "");
     }
 
     private boolean usesBlocks(Job job) {
         if (BackrestOptions.wantsBlocks(job.backups(), job.repository())
                 && commands.run(List.of(BackrestFiles.PROGRAM, "version"), SHORT_COMMAND)
-                        instanceof Commands.Ran.Exited exited) {
+                        instanceof ProgramRunner.Ran.Exited exited) {
             var version = BackrestVersion.parse(exited.output());
             version.flatMap(installed -> installed.limitation(job.backups())).ifPresent(LOG::warn);
             return version.filter(BackrestVersion::hasBlocks).isPresent();
@@ -221,14 +220,14 @@ public final class BackrestBackup {
         return "--annotation=" + key + "=" + value;
     }
 
-    private static Outcome outcome(Commands.Ran ran) {
+    private static Outcome outcome(ProgramRunner.Ran ran) {
         return switch (ran) {
-            case Commands.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
-            case Commands.Ran.Exited exited -> new Outcome.Failed(BackrestInfo.errors(exited));
-            case Commands.Ran.TimedOut _ ->
+            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
+            case ProgramRunner.Ran.Exited exited -> new Outcome.Failed(BackrestInfo.errors(exited));
+            case ProgramRunner.Ran.TimedOut _ ->
                 new Outcome.TimedOut(
                         "the backup was cancelled, or did nothing for " + Durations.text(BackrestFiles.IDLE));
-            case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
+            case ProgramRunner.Ran.NotStarted(var why) -> new Outcome.Failed(why);
         };
     }
 

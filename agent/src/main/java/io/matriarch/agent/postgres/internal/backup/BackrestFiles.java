@@ -122,12 +122,7 @@ public record BackrestFiles(Home home) {
                 words);
     }
 
-    /** A command of pgBackRest. */
-    public List<String> command(ServerSettings settings, String... words) {
-        return command(settings.instance().cluster(), words);
-    }
-
-    /** A command about the backups of another cluster in the same repository. */
+    /** A command of pgBackRest about the backups of that cluster. */
     public List<String> command(ClusterName cluster, String... words) {
         return command(configuration(), cluster, words);
     }

@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres.internal.backup;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.matriarch.agent.postgres.Commands;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -53,7 +53,7 @@ final class BackrestInfo {
     }
 
     /** What pgBackRest says went wrong, on one line. */
-    static String errors(Commands.Ran.Exited exited) {
+    static String errors(ProgramRunner.Ran.Exited exited) {
         if (exited.errors().contains("failed to execute") || exited.code() == 127) {
             return "pgbackrest is not installed (Debian: apt-get install pgbackrest): nothing is archived";
         }

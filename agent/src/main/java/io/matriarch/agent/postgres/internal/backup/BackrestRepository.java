@@ -2,7 +2,6 @@ package io.matriarch.agent.postgres.internal.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.id.ClusterName;
@@ -135,12 +134,12 @@ public final class BackrestRepository {
         outputOf(commands.runWhileActive(command(words), BackrestFiles.IDLE, _ -> {}));
     }
 
-    static String outputOf(Commands.Ran ran) throws IOException {
+    static String outputOf(ProgramRunner.Ran ran) throws IOException {
         return switch (ran) {
-            case Commands.Ran.Exited exited when exited.succeeded() -> exited.output();
-            case Commands.Ran.Exited exited -> throw new IOException(BackrestInfo.errors(exited));
-            case Commands.Ran.TimedOut _ -> throw new IOException("the backup repository timed out");
-            case Commands.Ran.NotStarted(var why) -> throw new IOException(why);
+            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> exited.output();
+            case ProgramRunner.Ran.Exited exited -> throw new IOException(BackrestInfo.errors(exited));
+            case ProgramRunner.Ran.TimedOut _ -> throw new IOException("the backup repository timed out");
+            case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(why);
         };
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.backup;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.Configuration;
@@ -322,17 +321,17 @@ public record BackupRecovery(
         var ran = commands.withShortOutput().runWhileActive(words, input, BackrestFiles.IDLE);
         Files.delete(input);
         switch (ran) {
-            case Commands.Ran.Exited exited
+            case ProgramRunner.Ran.Exited exited
             when exited.succeeded() && !Files.exists(target.resolve("recovery.signal")) -> {}
-            case Commands.Ran.Exited exited -> throw failure(exited, prefetch.fetched(source.plan()));
-            case Commands.Ran.TimedOut _ ->
+            case ProgramRunner.Ran.Exited exited -> throw failure(exited, prefetch.fetched(source.plan()));
+            case ProgramRunner.Ran.TimedOut _ ->
                 throw new IOException(
                         "recovery was cancelled, or did nothing for " + Durations.text(BackrestFiles.IDLE));
-            case Commands.Ran.NotStarted(var why) -> throw new IOException(why);
+            case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(why);
         }
     }
 
-    private IOException failure(Commands.Ran.Exited exited, FetchedWal fetched) {
+    private IOException failure(ProgramRunner.Ran.Exited exited, FetchedWal fetched) {
         if (exited.errors().contains("Tablespace/CREATE") && exited.errors().contains("pg_tblspc")) {
             return new RestoreCheck.LaterTablespace(source.plan());
         }
@@ -351,7 +350,7 @@ public record BackupRecovery(
         return RestorePlan.isSearchedFor(restoration.target()) ? new TargetNotAfterBackup(why) : new IOException(why);
     }
 
-    private static String whyNotRecovered(Commands.Ran.Exited exited) {
+    private static String whyNotRecovered(ProgramRunner.Ran.Exited exited) {
         var said = exited.errors()
                 .lines()
                 .filter(line -> line.matches(".*(last completed transaction|FATAL:|PANIC:|ERROR: \\[|\\[\\w+Error]).*"))

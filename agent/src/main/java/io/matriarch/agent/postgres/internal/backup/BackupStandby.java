@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.backup;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
@@ -95,10 +94,10 @@ record BackupStandby(Home home, ProgramRunner commands, Ticker ticker) {
         words.addAll(connection("repo1", member, port));
         words.addAll(List.of(command));
         return switch (commands.run(words, REMOTE_TIMEOUT)) {
-            case Commands.Ran.Exited exited when exited.succeeded() -> exited.output();
-            case Commands.Ran.Exited exited -> throw new IOException(BackrestInfo.errors(exited));
-            case Commands.Ran.TimedOut _ -> throw new IOException("its pgBackRest server timed out");
-            case Commands.Ran.NotStarted(var why) -> throw new IOException(why);
+            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> exited.output();
+            case ProgramRunner.Ran.Exited exited -> throw new IOException(BackrestInfo.errors(exited));
+            case ProgramRunner.Ran.TimedOut _ -> throw new IOException("its pgBackRest server timed out");
+            case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(why);
         };
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.backup;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ShortLines;
@@ -32,9 +31,9 @@ record WalDump(Programs programs, ProgramRunner commands) {
                 IDLE,
                 output -> ShortLines.of(output, LONGEST_LINE).lines().forEach(record),
                 _ -> {});
-        if (!(ran instanceof Commands.Ran.Exited)) {
+        if (!(ran instanceof ProgramRunner.Ran.Exited)) {
             throw new IOException("pg_waldump could not read the WAL: "
-                    + (ran instanceof Commands.Ran.NotStarted(var why) ? why : "it timed out"));
+                    + (ran instanceof ProgramRunner.Ran.NotStarted(var why) ? why : "it timed out"));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.catalog;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.Programs;
@@ -284,7 +283,7 @@ public final class CatalogGuard {
                 Convergence.PATIENCE);
         Files.delete(input);
         lockedOut = false;
-        if (!(ran instanceof Commands.Ran.Exited exited && exited.succeeded())) {
+        if (!(ran instanceof ProgramRunner.Ran.Exited exited && exited.succeeded())) {
             LOG.warn("single-user mode failed: {}", ran);
         }
     }

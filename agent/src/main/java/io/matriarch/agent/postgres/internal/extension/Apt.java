@@ -1,7 +1,7 @@
 package io.matriarch.agent.postgres.internal.extension;
 
-import io.matriarch.agent.postgres.Commands.Ran;
 import io.matriarch.agent.postgres.OsAccount;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner.Ran;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import java.nio.file.Path;
 import java.time.Duration;

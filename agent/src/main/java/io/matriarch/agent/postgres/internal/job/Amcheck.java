@@ -1,8 +1,8 @@
 package io.matriarch.agent.postgres.internal.job;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.Configuration;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ShortLines;
 import io.matriarch.agent.postgres.internal.server.SuperuserSession;
 import io.matriarch.protocol.internal.job.JobResult;
@@ -94,7 +94,7 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
         }
     }
 
-    private Commands.Ran.Exited execute(List<String> options, AtomicReference<Optional<String>> skipped)
+    private ProgramRunner.Ran.Exited execute(List<String> options, AtomicReference<Optional<String>> skipped)
             throws IOException {
         run.begin("amcheck");
         var words = new ArrayList<>(List.of(
@@ -124,7 +124,7 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
                         skipped.set(Optional.of(line));
                     }
                 }));
-        return new Commands.Ran.Exited(exited.code(), kept.toString(), exited.errors());
+        return new ProgramRunner.Ran.Exited(exited.code(), kept.toString(), exited.errors());
     }
 
     /** Keeps the first entries of each kind, so that the errors of many partitions cannot hide damage. */
@@ -156,15 +156,15 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
                 .map(percent -> Double.parseDouble(percent.group(1)) / 100);
     }
 
-    static Commands.Ran.Exited exitOf(Commands.Ran ran) throws IOException {
+    static ProgramRunner.Ran.Exited exitOf(ProgramRunner.Ran ran) throws IOException {
         return switch (ran) {
-            case Commands.Ran.Exited exited -> exited;
-            case Commands.Ran.TimedOut(var program) -> throw new IOException(program + " was cancelled, or timed out");
-            case Commands.Ran.NotStarted(var why) -> throw new IOException(why);
+            case ProgramRunner.Ran.Exited exited -> exited;
+            case ProgramRunner.Ran.TimedOut(var program) -> throw new IOException(program + " was cancelled, or timed out");
+            case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(why);
         };
     }
 
-    static String errorOf(Commands.Ran.Exited exited) {
+    static String errorOf(ProgramRunner.Ran.Exited exited) {
         return exited.errors()
                 .lines()
                 .filter(line -> line.contains("error:") || line.contains("failed to execute"))

@@ -158,11 +158,6 @@ public final class LocalIntegrity implements IntegrityWork {
     }
 
     @Override
-    public Catalog catalog(ServerSettings settings, boolean archivesFirst) {
-        return catalog(settings, archivesFirst, Optional.empty());
-    }
-
-    @Override
     public Catalog catalog(ServerSettings settings, boolean archivesFirst, Optional<RestoreQuery> query) {
         if (archivesFirst) {
             archiveLatest(settings, ARCHIVING);

@@ -1,7 +1,6 @@
 package io.matriarch.agent.postgres.internal.mirror;
 
 import io.matriarch.agent.postgres.AgentSession;
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.SuperuserSession;
@@ -213,11 +212,11 @@ record Peer(InstanceId instance, List<String> psql, ProgramRunner commands, Path
                 "--command=" + arguments,
                 "--command=" + copy));
         var failure = switch (commands.run(words, Map.of("PGOPTIONS", OPTIONS), TIMEOUT, _ -> {})) {
-            case Commands.Ran.Exited exited ->
+            case ProgramRunner.Ran.Exited exited ->
                 Optional.of(exited.errors().lines().findFirst().orElse("psql has failed"))
                         .filter(_ -> !exited.succeeded());
-            case Commands.Ran.TimedOut _ -> Optional.of("timed out");
-            case Commands.Ran.NotStarted(var why) -> Optional.of(why);
+            case ProgramRunner.Ran.TimedOut _ -> Optional.of("timed out");
+            case ProgramRunner.Ran.NotStarted(var why) -> Optional.of(why);
         };
         if (failure.isPresent()) {
             Files.deleteIfExists(received);

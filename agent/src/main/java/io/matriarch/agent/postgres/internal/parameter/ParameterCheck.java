@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.parameter;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.Quoting;
@@ -74,10 +73,10 @@ public final class ParameterCheck {
                     "-C",
                     "max_connections");
             return switch (commands.run(words, PATIENCE)) {
-                case Commands.Ran.Exited exited when exited.succeeded() -> new TreeMap<>();
-                case Commands.Ran.Exited exited -> complaintsIn(exited.errors(), parameters.keySet());
-                case Commands.Ran.TimedOut(var program) -> unknown(program + " timed out");
-                case Commands.Ran.NotStarted(var why) -> unknown(why);
+                case ProgramRunner.Ran.Exited exited when exited.succeeded() -> new TreeMap<>();
+                case ProgramRunner.Ran.Exited exited -> complaintsIn(exited.errors(), parameters.keySet());
+                case ProgramRunner.Ran.TimedOut(var program) -> unknown(program + " timed out");
+                case ProgramRunner.Ran.NotStarted(var why) -> unknown(why);
             };
         } catch (IOException e) {
             return unknown(String.valueOf(e.getMessage()));

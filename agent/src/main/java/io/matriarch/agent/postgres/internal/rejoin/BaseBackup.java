@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.rejoin;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.Programs;
@@ -54,11 +53,11 @@ public final class BaseBackup {
         wal.ifPresent(directory -> words.add("--waldir=" + directory));
         tablespaces.forEach((from, to) -> words.add("--tablespace-mapping=" + escaped(from) + "=" + escaped(to)));
         return switch (commands.runWhileActive(words, LONGEST_IDLE, line -> report(line, progress))) {
-            case Commands.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
-            case Commands.Ran.Exited exited -> new Outcome.Failed(withoutProgress(exited.errors()));
-            case Commands.Ran.TimedOut(var program) ->
+            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
+            case ProgramRunner.Ran.Exited exited -> new Outcome.Failed(withoutProgress(exited.errors()));
+            case ProgramRunner.Ran.TimedOut(var program) ->
                 new Outcome.TimedOut(program + " made no progress for " + Durations.text(LONGEST_IDLE));
-            case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
+            case ProgramRunner.Ran.NotStarted(var why) -> new Outcome.Failed(why);
         };
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.rejoin;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.backup.BackrestFiles;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
@@ -43,13 +42,13 @@ public record WalArchive(ProgramRunner commands, BackrestFiles backrest) {
             var words = backrest.command(stanza, "--log-level-console=off", "archive-get", segment, copy.toString());
             var bucket = backups.get().isRemote(1) || backups.get().isRemote(2);
             return switch (commands.run(words, PATIENCE)) {
-                case Commands.Ran.Exited exited ->
+                case ProgramRunner.Ran.Exited exited ->
                     exited.succeeded()
                             || (bucket
                                     && exited.code() != NOT_FOUND
                                     && !exited.errors().contains(NO_STANZA));
-                case Commands.Ran.TimedOut _ -> bucket;
-                case Commands.Ran.NotStarted _ -> false;
+                case ProgramRunner.Ran.TimedOut _ -> bucket;
+                case ProgramRunner.Ran.NotStarted _ -> false;
             };
         } finally {
             Files.deleteIfExists(copy);

@@ -59,53 +59,6 @@ public record Configuration(
         Optional<SortedMap<String, String>> inherited,
         boolean poolerRenamesStatements) {
 
-    /** Of a cluster that Matriarch has built. */
-    Configuration(
-            ServerSettings settings,
-            Parameters parameters,
-            Path sockets,
-            Path passwordFile,
-            String waitsFor,
-            Optional<String> archiveCommand,
-            Optional<Duration> delay,
-            Optional<Certificate.Pair> certificate,
-            Optional<String> restoreCommand) {
-        this(
-                settings,
-                parameters,
-                sockets,
-                passwordFile,
-                waitsFor,
-                archiveCommand,
-                delay,
-                certificate,
-                restoreCommand,
-                Optional.empty(),
-                false);
-    }
-
-    /** One that fetches nothing from an archive. */
-    public Configuration(
-            ServerSettings settings,
-            Parameters parameters,
-            Path sockets,
-            Path passwordFile,
-            String waitsFor,
-            Optional<String> archiveCommand,
-            Optional<Duration> delay,
-            Optional<Certificate.Pair> certificate) {
-        this(
-                settings,
-                parameters,
-                sockets,
-                passwordFile,
-                waitsFor,
-                archiveCommand,
-                delay,
-                certificate,
-                Optional.empty());
-    }
-
     /** No commit waits for a standby. */
     public static final String NOBODY = "";
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.server;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.spec.ServerVersion;
@@ -87,7 +86,7 @@ public final class InstalledVersion {
     }
 
     private static Optional<ServerVersion> ask(ProgramRunner commands, Path program) {
-        return commands.run(List.of(program.toString(), "--version"), TIMEOUT) instanceof Commands.Ran.Exited exited
+        return commands.run(List.of(program.toString(), "--version"), TIMEOUT) instanceof ProgramRunner.Ran.Exited exited
                 ? parse(exited.output())
                 : Optional.empty();
     }

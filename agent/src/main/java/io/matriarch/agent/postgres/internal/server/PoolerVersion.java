@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.server;
 
-import io.matriarch.agent.postgres.Commands;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,10 +12,10 @@ public record PoolerVersion(int major, int minor) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** Empty if none is installed. */
-    public static Optional<PoolerVersion> installed(Commands commands) {
+    public static Optional<PoolerVersion> installed(ProgramRunner commands) {
         return ProgramPath.find("pgbouncer")
                 .map(program -> commands.run(List.of(program.toString(), "--version"), TIMEOUT))
-                .flatMap(ran -> ran instanceof Commands.Ran.Exited exited ? parse(exited.output()) : Optional.empty());
+                .flatMap(ran -> ran instanceof ProgramRunner.Ran.Exited exited ? parse(exited.output()) : Optional.empty());
     }
 
     /** Reads the output of {@code --version} or {@code SHOW VERSION}. */

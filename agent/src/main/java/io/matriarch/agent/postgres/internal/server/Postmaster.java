@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.server;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.Processes;
@@ -143,7 +142,7 @@ public final class Postmaster {
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        Commands.sanitize(builder.environment());
+        ProgramRunner.sanitize(builder.environment());
         if (inEnglish) {
             // For gettext, this variable takes precedence over the locale.
             builder.environment().put("LANGUAGE", "C");

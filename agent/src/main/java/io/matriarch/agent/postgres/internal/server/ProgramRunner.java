@@ -1,8 +1,6 @@
 package io.matriarch.agent.postgres.internal.server;
 
 import io.matriarch.agent.postgres.AgentSession;
-import io.matriarch.agent.postgres.Commands;
-import io.matriarch.agent.postgres.Commands.Ran;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Processes;
 import java.io.IOException;
@@ -51,6 +49,29 @@ public final class ProgramRunner {
         this.account = account;
         this.workingDirectory = workingDirectory;
         this.mostOutput = mostOutput;
+    }
+
+    /** How a program ended. */
+    public sealed interface Ran {
+        /** By itself. */
+        record Exited(int code, String output, String errors) implements Ran {
+            public boolean succeeded() {
+                return code == 0;
+            }
+        }
+
+        /** It was killed when the patience ran out. */
+        record TimedOut(String program) implements Ran {}
+
+        /** It could not be started. */
+        record NotStarted(String why) implements Ran {}
+    }
+
+    /** PostgreSQL's own variables of our environment do not leak into its programs, and messages come in English. */
+    public static void sanitize(Map<String, String> environment) {
+        environment.keySet().removeIf(name -> name.startsWith("PG") || name.startsWith("LC_"));
+        environment.put("LC_ALL", "C");
+        environment.put("LANG", "C");
     }
 
     /** For programs whose output grows with the user's data: only its end is kept. */
@@ -212,7 +233,7 @@ public final class ProgramRunner {
         var builder = new ProcessBuilder(account.command(words))
                 .directory(workingDirectory.toFile())
                 .redirectInput(input.toFile());
-        Commands.sanitize(builder.environment());
+        sanitize(builder.environment());
         builder.environment().put("PGOPTIONS", AgentSession.OPTIONS);
         builder.environment().putAll(environment);
         return builder;

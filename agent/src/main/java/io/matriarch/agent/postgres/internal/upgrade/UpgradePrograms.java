@@ -1,7 +1,6 @@
 package io.matriarch.agent.postgres.internal.upgrade;
 
 import io.matriarch.agent.postgres.AgentSession;
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.Configuration;
@@ -265,16 +264,16 @@ final class UpgradePrograms {
     private String output(List<String> words, Map<String, String> environment) throws IOException {
         var program = Path.of(words.getFirst()).getFileName();
         return switch (commands.runWhileActive(words, environment, LONGEST, _ -> {})) {
-            case Commands.Ran.Exited exited when exited.succeeded() -> exited.output();
-            case Commands.Ran.Exited exited ->
+            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> exited.output();
+            case ProgramRunner.Ran.Exited exited ->
                 throw new IOException("%s exited with code %s: %s"
                         .formatted(
                                 program,
                                 exited.code(),
                                 UpgradeErrors.ofProgram(
                                         exited.errors().isEmpty() ? failures(exited.output()) : exited.errors())));
-            case Commands.Ran.TimedOut _ -> throw new IOException(program + " was interrupted or timed out");
-            case Commands.Ran.NotStarted(var why) -> throw new IOException(why);
+            case ProgramRunner.Ran.TimedOut _ -> throw new IOException(program + " was interrupted or timed out");
+            case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(why);
         };
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.upgrade;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.ServerSettings;
@@ -128,13 +127,13 @@ record UpgradeWalArchiving(PostgresServer.Home home, ServerSettings settings, Os
             var ran = commands.run(List.of("sh", script.toString()), deadline.leftOrAtLeast(Duration.ZERO));
             var failure = "the old version's last WAL is not archived: archive_command for " + name;
             switch (ran) {
-                case Commands.Ran.Exited exited when exited.succeeded() -> UnarchivedWal.isArchived(file);
-                case Commands.Ran.Exited exited ->
+                case ProgramRunner.Ran.Exited exited when exited.succeeded() -> UnarchivedWal.isArchived(file);
+                case ProgramRunner.Ran.Exited exited ->
                     throw new IOException(failure + " exited with code " + exited.code()
                             + "; check the archive for a partial copy of that file");
-                case Commands.Ran.TimedOut _ ->
+                case ProgramRunner.Ran.TimedOut _ ->
                     throw new IOException(failure + " did not end within " + Durations.text(timeout));
-                case Commands.Ran.NotStarted(var why) -> throw new IOException(failure + " did not start: " + why);
+                case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(failure + " did not start: " + why);
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.wal;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Home;
@@ -118,10 +117,10 @@ public final class DataInspection {
             case Programs.Search.Found(var found) -> {
                 var words = List.of(found.of("pg_controldata").toString(), data.toString());
                 yield switch (commands.run(words, PATIENCE)) {
-                    case Commands.Ran.Exited exited when exited.succeeded() -> parsed(exited.output());
-                    case Commands.Ran.Exited exited -> throw new IOException(exited.errors());
-                    case Commands.Ran.TimedOut(var program) -> throw new IOException(program + " timed out");
-                    case Commands.Ran.NotStarted(var why) -> throw new IOException(why);
+                    case ProgramRunner.Ran.Exited exited when exited.succeeded() -> parsed(exited.output());
+                    case ProgramRunner.Ran.Exited exited -> throw new IOException(exited.errors());
+                    case ProgramRunner.Ran.TimedOut(var program) -> throw new IOException(program + " timed out");
+                    case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(why);
                 };
             }
         };

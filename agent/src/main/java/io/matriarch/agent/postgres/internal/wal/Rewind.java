@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres.internal.wal;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.Durations;
@@ -75,10 +74,10 @@ public final class Rewind {
                 words.add("--restore-target-wal");
             }
             return switch (run(words)) {
-                case Commands.Ran.Exited exited -> ended(exited);
-                case Commands.Ran.TimedOut _ ->
+                case ProgramRunner.Ran.Exited exited -> ended(exited);
+                case ProgramRunner.Ran.TimedOut _ ->
                     new Outcome.TimedOut("pg_rewind made no progress for " + Durations.text(LONGEST_IDLE));
-                case Commands.Ran.NotStarted(var why) -> {
+                case ProgramRunner.Ran.NotStarted(var why) -> {
                     forget();
                     yield new Outcome.Failed(why);
                 }
@@ -88,14 +87,14 @@ public final class Rewind {
         }
     }
 
-    private Commands.Ran run(List<String> words) throws IOException {
+    private ProgramRunner.Ran run(List<String> words) throws IOException {
         var tablespaces = new Tablespaces(files);
         synchronized (Tablespaces.REWIND_LOCK) {
             try {
                 tablespaces.isolate(data);
                 return commands.runWhileActive(words, LONGEST_IDLE, _ -> {});
             } catch (IOException e) {
-                return new Commands.Ran.NotStarted(
+                return new ProgramRunner.Ran.NotStarted(
                         "cannot prepare the tablespaces for pg_rewind: " + ServerFiles.describe(e));
             } finally {
                 tablespaces.attach(data);
@@ -103,7 +102,7 @@ public final class Rewind {
         }
     }
 
-    private Outcome ended(Commands.Ran.Exited exited) throws IOException {
+    private Outcome ended(ProgramRunner.Ran.Exited exited) throws IOException {
         var said = exited.output() + "\n" + exited.errors();
         if (exited.succeeded() || !hasTouchedAnything(said)) {
             forget();

@@ -97,7 +97,7 @@ class BackrestFilesTest {
                         "repo1-retention-full-type=time",
                         "repo1-retention-full=14")
                 .noneMatch(line -> line.startsWith("repo1-bundle-size") || line.startsWith("repo1-storage-verify-tls"));
-        assertThat(files.command(settings(secrets), "info")).noneMatch(word -> word.contains("S3User"));
+        assertThat(files.command(settings(secrets).instance().cluster(), "info")).noneMatch(word -> word.contains("S3User"));
         assertThat(files.archiveCommand(settings(secrets))).doesNotContain("S3User");
     }
 

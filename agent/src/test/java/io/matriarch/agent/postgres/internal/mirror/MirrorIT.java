@@ -56,7 +56,7 @@ final class MirrorIT {
         /** Returns after a round of its mirror. */
         List<String> repositories() {
             look();
-            return backups.integrity().orElseThrow().catalog(animal.settings(), false).repositories().stream()
+            return backups.integrity().orElseThrow().catalog(animal.settings(), false, Optional.empty()).repositories().stream()
                     .map(repository -> repository.name().replaceFirst("-.*", "") + " "
                             + repository.archives().stream()
                                     .mapToInt(archive -> archive.backups().size())

@@ -3,7 +3,6 @@ package io.matriarch.agent.postgres.internal.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.Herd;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Waiting;
@@ -116,7 +115,7 @@ final class UpgradeRehearsalTest {
                         .withShortOutput()
                         .run(words, Herd.LIMIT))
                 .isInstanceOfSatisfying(
-                        Commands.Ran.Exited.class,
+                        ProgramRunner.Ran.Exited.class,
                         exited -> assertThat(exited.output())
                                 .hasSizeLessThan(1 << 20)
                                 .endsWith("\nend"));

@@ -128,7 +128,7 @@ class DamagedWalIT {
                         .assess(
                                 primary.asUpstream(),
                                 new DiscardRule.Grounds(
-                                        Optional.of(RecordedHistory.of(new Timeline(timeline), givenUp)),
+                                        Optional.of(new RecordedHistory(new Timeline(timeline), Optional.empty(), Optional.empty(), Optional.of(givenUp), Optional.empty())),
                                         Optional.empty(),
                                         false)))
                 .wal()

@@ -20,6 +20,7 @@ import io.matriarch.protocol.spec.PatroniTags;
 import io.matriarch.protocol.spec.RoleDetails;
 import io.matriarch.protocol.spec.RoleDetails.Grant;
 import io.matriarch.protocol.spec.RoleSpec;
+import io.matriarch.testing.Roles;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +99,7 @@ class ConvergenceTest {
     void aRoleThatIsAsDeclaredNeedsNothing() {
         var present = present(Optional.of(ScramVerifier.of("secret")));
         assertThat(RoleConvergence.plan(
-                        List.of(RoleSpec.login(APP, 1)),
+                        List.of(Roles.login(APP, 1)),
                         List.of(),
                         Map.of(APP, present),
                         Map.of(APP, new Secret("secret")),
@@ -110,7 +111,7 @@ class ConvergenceTest {
     void anotherPasswordIsSentAsAVerifierOnly() {
         var present = present(Optional.of(ScramVerifier.of("old")));
         var steps = RoleConvergence.plan(
-                List.of(RoleSpec.login(APP, 2)),
+                List.of(Roles.login(APP, 2)),
                 List.of(),
                 Map.of(APP, present),
                 Map.of(APP, new Secret("secret")),
@@ -125,7 +126,7 @@ class ConvergenceTest {
     @Test
     void aHashIsKeptAsItIs() {
         for (var hash : List.of(ScramVerifier.of("secret"), "md5" + "0f".repeat(16))) {
-            var declared = List.of(RoleSpec.login(APP, 1));
+            var declared = List.of(Roles.login(APP, 1));
             var passwords = Map.of(APP, new Secret(hash));
             var other = Map.of(APP, present(Optional.of(ScramVerifier.of(hash))));
             assertThat(statements(RoleConvergence.plan(declared, List.of(), other, passwords, 15)))
@@ -244,7 +245,7 @@ class ConvergenceTest {
     @Test
     void ourOwnRolesCannotBeDeclared() {
         assertThat(statements(RoleConvergence.plan(
-                        List.of(RoleSpec.login(new RoleName("postgres"), 1)), List.of(), Map.of(), Map.of(), 15)))
+                        List.of(Roles.login(new RoleName("postgres"), 1)), List.of(), Map.of(), Map.of(), 15)))
                 .singleElement()
                 .asString()
                 .contains("belongs to Matriarch");
@@ -252,17 +253,7 @@ class ConvergenceTest {
 
     @Test
     void aDatabaseOfItsOwnEncodingComesFromThePristineTemplate() {
-        var spec = new DatabaseSpec(
-                new DatabaseName("app"),
-                Optional.of(APP),
-                Optional.empty(),
-                Optional.of("LATIN1"),
-                Optional.of("C"),
-                -1,
-                false,
-                List.of(),
-                List.of(),
-                Optional.empty());
+        var spec = new DatabaseSpec(new DatabaseName("app"), Optional.of(APP), Optional.empty(), Optional.of("LATIN1"), Optional.of("C"), -1, false, List.of(), List.of(), Optional.empty(), Optional.empty());
         assertThat(statements(DatabaseConvergence.plan(spec, Map.of(), List.of(), 15)))
                 .containsExactly("CREATE DATABASE \"app\" OWNER \"app\" TEMPLATE \"template0\" ENCODING 'LATIN1'"
                         + " LC_COLLATE 'C' LC_CTYPE 'C' CONNECTION LIMIT -1");
@@ -270,7 +261,7 @@ class ConvergenceTest {
 
     @Test
     void aDatabaseThatIsThereIsOnlyAltered() {
-        var spec = DatabaseSpec.ownedBy(new DatabaseName("app"), APP);
+        var spec = new DatabaseSpec(new DatabaseName("app"), Optional.of(APP), Optional.empty(), Optional.empty(), Optional.empty(), -1, false, List.of(), List.of(), Optional.empty(), Optional.empty());
         var there = new DatabaseConvergence.Present(
                 new RoleName("postgres"),
                 5,

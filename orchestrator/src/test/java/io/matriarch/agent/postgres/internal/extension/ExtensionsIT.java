@@ -2,12 +2,12 @@ package io.matriarch.agent.postgres.internal.extension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.ExtensionInstaller;
 import io.matriarch.agent.postgres.Herd;
 import io.matriarch.agent.postgres.LocalPostgres;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.Programs;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.inventory.Inventories;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
@@ -99,7 +99,7 @@ class ExtensionsIT {
                 .toList();
         assertThat(apt.commands().run(command, PATIENCE))
                 .isInstanceOfSatisfying(
-                        Commands.Ran.Exited.class,
+                        ProgramRunner.Ran.Exited.class,
                         ran -> assertThat(ran.succeeded()).as(ran.errors()).isTrue());
     }
 }

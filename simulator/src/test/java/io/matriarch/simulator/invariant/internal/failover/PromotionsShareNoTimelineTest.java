@@ -11,12 +11,13 @@ import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Story;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PromotionsShareNoTimelineTest {
 
     private static final Invariant RULE = Invariant.DATA_IS_NEVER_DELETED_UNREPLACED;
-    private static final ServerWork PROMOTE = new ServerWork.Promote(Duration.ofSeconds(1));
+    private static final ServerWork PROMOTE = new ServerWork.Promote(Duration.ofSeconds(1), Optional.empty());
 
     private static Happening writable(InstanceId instance, int timeline) {
         return new Happening.BecameWritable(instance, new Timeline(timeline), new Timeline(1), new Lsn(1000));

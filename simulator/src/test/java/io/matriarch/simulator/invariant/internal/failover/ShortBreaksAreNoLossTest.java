@@ -15,6 +15,7 @@ import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Story;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ShortBreaksAreNoLossTest {
@@ -113,6 +114,6 @@ class ShortBreaksAreNoLossTest {
     /** The leader has said that B streams. */
     private static Story joins(InstanceId standby) {
         var story = Story.ofAWholeCluster().hearsPrimaryServing(A, 1, B).at(12);
-        return story.persists(new InstanceJoined(standby, new Timeline(1), "streams from the leader", story.now()));
+        return story.persists(new InstanceJoined(standby, new Timeline(1), "streams from the leader", Optional.empty(), Optional.empty(), story.now()));
     }
 }

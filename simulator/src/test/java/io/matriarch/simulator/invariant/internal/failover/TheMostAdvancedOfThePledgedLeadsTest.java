@@ -56,7 +56,7 @@ class TheMostAdvancedOfThePledgedLeadsTest {
     private static Story besideAJournalLedByB() {
         var other = Story.ofAWholeCluster().failsOver(A, B, 2, 50);
         var story = revoked(BOTH).pledges(B, 2).pledges(C, 2);
-        var decided = new InstanceJoined(C, new Timeline(1), "streaming", story.now());
+        var decided = new InstanceJoined(C, new Timeline(1), "streaming", Optional.empty(), Optional.empty(), story.now());
         return story.happens(new Happening.JournalReplaced(story.journal().size(), other.state()))
                 .happens(new Happening.AgentDecided(
                         1, new LoggedDecision(C, story.now(), Optional.empty(), List.of(decided))))

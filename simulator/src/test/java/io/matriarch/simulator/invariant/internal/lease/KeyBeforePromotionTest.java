@@ -11,12 +11,13 @@ import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Story;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class KeyBeforePromotionTest {
 
     private static final Invariant RULE = Invariant.KEY_BEFORE_PROMOTION;
-    private static final ServerWork PROMOTE = new ServerWork.Promote(Duration.ofSeconds(1));
+    private static final ServerWork PROMOTE = new ServerWork.Promote(Duration.ofSeconds(1), Optional.empty());
 
     @Test
     void noticesAPromotionWithoutTheKey() {

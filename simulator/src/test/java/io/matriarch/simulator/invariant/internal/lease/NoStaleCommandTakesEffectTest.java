@@ -27,7 +27,7 @@ class NoStaleCommandTakesEffectTest {
     void noticesWorkInAnEpochThatWasGivenUp() {
         Story.ofAWholeCluster()
                 .pledges(B, 3)
-                .works(B, 2, new ServerWork.Promote(Duration.ofSeconds(1)))
+                .works(B, 2, new ServerWork.Promote(Duration.ofSeconds(1), Optional.empty()))
                 .violates(RULE, "after it persisted epoch 3");
     }
 
@@ -82,7 +82,7 @@ class NoStaleCommandTakesEffectTest {
     void letsWorkGoOnInTheEpochOfThePledge() {
         Story.ofAWholeCluster()
                 .pledges(B, 3)
-                .works(B, 3, new ServerWork.Promote(Duration.ofSeconds(1)))
+                .works(B, 3, new ServerWork.Promote(Duration.ofSeconds(1), Optional.empty()))
                 .pledges(B, 4)
                 .keeps(RULE);
     }

@@ -68,7 +68,7 @@ class PledgeBeforeAnswerTest {
                 .pledges(B, 2)
                 .losesKey(A)
                 .takesKey(B, 2)
-                .works(B, 2, new ServerWork.Promote(Duration.ofSeconds(1)))
+                .works(B, 2, new ServerWork.Promote(Duration.ofSeconds(1), Optional.empty()))
                 .hearsPrimary(B, 2, 100)
                 .keeps(RULE);
     }

@@ -16,14 +16,7 @@ class TermsTest {
     @Test
     void areKnownOfTheUsualBounds() {
         assertThat(Terms.of(Bounds.USUAL))
-                .isEqualTo(new Timings(
-                        new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(2)),
-                        Duration.ofSeconds(2),
-                        Duration.ofSeconds(2),
-                        Duration.ofMillis(1_500),
-                        Duration.ofSeconds(10),
-                        Duration.ofSeconds(20),
-                        Duration.ofSeconds(10)));
+                .isEqualTo(new Timings(new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(2)), Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofMillis(1_500), Duration.ofSeconds(10), Duration.ofSeconds(20), Duration.ofSeconds(10), Duration.ofSeconds(10)));
     }
 
     @ParameterizedTest

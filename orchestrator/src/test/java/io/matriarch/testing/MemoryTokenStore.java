@@ -1,5 +1,7 @@
-package io.matriarch.persistence.token;
+package io.matriarch.testing;
 
+import io.matriarch.persistence.token.StoredToken;
+import io.matriarch.persistence.token.TokenStore;
 import io.matriarch.protocol.access.Attribution;
 import java.time.Instant;
 import java.util.List;
@@ -8,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Tokens of a server that has no database. They end with the process. */
-public final class MemoryTokenStore implements TokenStore {
+final class MemoryTokenStore implements TokenStore {
 
     private final SortedMap<String, StoredToken> tokens = new TreeMap<>();
 

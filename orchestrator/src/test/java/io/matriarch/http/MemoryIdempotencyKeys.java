@@ -1,12 +1,13 @@
-package io.matriarch.persistence.journal;
+package io.matriarch.http;
 
+import io.matriarch.persistence.journal.IdempotencyKeys;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
 
 /** Idempotency keys of one process, for an API without a journal database. */
-public final class MemoryIdempotencyKeys implements IdempotencyKeys {
+final class MemoryIdempotencyKeys implements IdempotencyKeys {
 
     private final SequencedMap<String, Entry> entries = new LinkedHashMap<>();
 

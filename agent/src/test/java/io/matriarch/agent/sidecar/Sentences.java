@@ -1,0 +1,16 @@
+package io.matriarch.agent.sidecar;
+
+import io.matriarch.protocol.internal.condition.Condition;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** For tests that compare what {@link Troubles} says as text. */
+public final class Sentences {
+
+    private Sentences() {}
+
+    public static Consumer<List<Condition>> to(Consumer<List<String>> listener) {
+        return conditions ->
+                listener.accept(conditions.stream().map(Condition::trouble).toList());
+    }
+}

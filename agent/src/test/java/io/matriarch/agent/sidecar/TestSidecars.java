@@ -1,0 +1,46 @@
+package io.matriarch.agent.sidecar;
+
+import io.matriarch.agent.internal.access.AcceptedRules;
+import io.matriarch.agent.internal.access.HostAccess;
+import io.matriarch.agent.internal.access.RoleCatalog;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.internal.server.PoolerVersion;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** The sidecars of a host whose roles and access rules have not been read. */
+public final class TestSidecars {
+
+    static final HostAccess UNKNOWN_ACCESS = HostAccess.unknown();
+
+    private static final PoolerVersion OLDEST = new PoolerVersion(1, 18);
+
+    private TestSidecars() {}
+
+    /** With the usual directories below {@code directory}. */
+    public static Home home(Path directory) {
+        return new Home(
+                directory,
+                directory.resolve("data"),
+                directory.resolve("sockets"),
+                directory.resolve("logs"),
+                directory.resolve("quarantine"),
+                List.of());
+    }
+
+    static Optional<Sidecar> haproxy(Situation situation) {
+        return haproxy(situation, true);
+    }
+
+    static Optional<Sidecar> haproxy(Situation situation, boolean quietFilter) {
+        return Haproxy.of(situation, quietFilter, UNKNOWN_ACCESS.admitted(situation.config()));
+    }
+
+    /** With files that every supported version reads. */
+    static List<Sidecar> poolers(Situation situation) {
+        return Pgbouncer.of(situation, Optional.empty(), UNKNOWN_ACCESS).stream()
+                .map(newest -> newest.withFiles(PoolerReload.forVersion(OLDEST, newest.files())))
+                .toList();
+    }
+}
