@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.ClosedPrimary;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.testing.Scene;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -17,11 +18,11 @@ class ClosedPrimarySwitchoverTest {
     private final Scene scene =
             aCluster().primaryAt(1, "0/3000000").standbyAt(2, "0/3000000").standbyAt(3, "0/3000000");
 
-    private static String closed(int... reached) {
+    private static Condition closed(int... reached) {
         return new ClosedPrimary(
                         instance(1),
                         IntStream.of(reached).mapToObj(Scene::instance).toList())
-                .sentence();
+                .condition();
     }
 
     private List<SwitchoverStarted> switchovers() {

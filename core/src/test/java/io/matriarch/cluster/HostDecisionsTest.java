@@ -12,6 +12,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.host.HostOrder;
 import io.matriarch.protocol.internal.host.HostRequest;
 import io.matriarch.protocol.internal.host.HostWork;
@@ -232,7 +233,7 @@ final class HostDecisionsTest {
     void aHostReturnsOnlyWithItsProxies() {
         var surveyed = StorageReport.NONE.with(new IntegrityReport(
                 Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.of(OLD), Optional.empty()));
-        for (var trouble : List.of("pgbouncer exited: no such library", "haproxy is not installed")) {
+        for (var trouble : List.of(Condition.about(Condition.Code.SIDECAR_FAILING, "pgbouncer", "pgbouncer exited: no such library"), Condition.about(Condition.Code.SIDECAR_NOT_INSTALLED, "haproxy", "haproxy is not installed"))) {
             var scene = returning()
                     .primaryAt(1, END)
                     .standbyAt(2, END)
@@ -245,7 +246,7 @@ final class HostDecisionsTest {
                             .member()
                             .hostOrNone()
                             .phase())
-                    .isEqualTo(trouble.contains("exited") ? HostWork.Phase.RETURNING : HostWork.Phase.ENDED);
+                    .isEqualTo(trouble.is(Condition.Code.SIDECAR_FAILING) ? HostWork.Phase.RETURNING : HostWork.Phase.ENDED);
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.testing.Scene;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +47,7 @@ class InstanceRowsTest {
                 last.ailment(),
                 troubles,
                 last.appeal(),
-                last.archive());
+                last.archive()).withConditions(Optional.of(troubles.stream().map(text -> Condition.of(Condition.Code.SIDECAR_FAILING, text)).toList()));
         return scene.seen().with(instance(1), node -> node.reported(next, scene.now()));
     }
 }

@@ -34,6 +34,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.Periphery;
@@ -348,6 +349,9 @@ public final class ModelCluster {
                 source.filter(_ -> host(host.upstream.orElseThrow()).lost)
                         .map(address -> new HostProbe(address, HostProbe.Result.NO_ANSWER)),
                 Optional.empty());
+        if (Handover.keepsHandsOff(state, host.id)) {
+            report = report.withConditions(Optional.of(List.of(Condition.of(Condition.Code.HANDS_OFF, AgentReport.HANDS_OFF))));
+        }
         seen = Reports.add(state, seen, host.id, report, now);
     }
 

@@ -434,17 +434,17 @@ public final class Scene {
         return said(seq, lastReport(seq).postgres(), ailment, appeal);
     }
 
-    public Scene withTrouble(int seq, String trouble) {
+    public Scene withTrouble(int seq, Condition trouble) {
         var last = lastReport(seq);
         return said(seq, last.postgres(), last.ailment(), last.appeal(), List.of(trouble));
     }
 
     private Scene said(int seq, PostgresReport server, Optional<Ailment> ailment, Optional<Appeal> appeal) {
-        return said(seq, server, ailment, appeal, lastReport(seq).troubles());
+        return said(seq, server, ailment, appeal, Condition.in(lastReport(seq)));
     }
 
     private Scene said(
-            int seq, PostgresReport server, Optional<Ailment> ailment, Optional<Appeal> appeal, List<String> troubles) {
+            int seq, PostgresReport server, Optional<Ailment> ailment, Optional<Appeal> appeal, List<Condition> conditions) {
         var last = lastReport(seq);
         var report = new AgentReport(
                 last.sequence(),
@@ -458,9 +458,9 @@ public final class Scene {
                 last.obstacle(),
                 last.pledged(),
                 ailment,
-                troubles,
+                conditions.stream().map(Condition::trouble).toList(),
                 appeal,
-                last.archive());
+                last.archive()).withConditions(Optional.of(conditions).filter(all -> !all.isEmpty()));
         reports.put(instance(seq), report);
         seen = seen.with(instance(seq), node -> node.reported(report, now));
         return this;

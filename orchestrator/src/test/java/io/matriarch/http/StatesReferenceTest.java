@@ -138,7 +138,6 @@ final class StatesReferenceTest {
             case SUBSCRIPTION_BEHIND ->
                 "A [synchronous subscription](services.md#subscriptions) does not keep up with its publisher.";
             case ADVICE -> "A remark that `apply` shows. It is no fault.";
-            case OTHER -> "A message from an agent of an older release. It has no values.";
         };
     }
 }

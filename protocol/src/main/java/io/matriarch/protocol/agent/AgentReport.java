@@ -36,9 +36,9 @@ import java.util.Optional;
  * @param awaitsFirstWrite on a primary, its epoch as long as no heartbeat write has been acknowledged in it
  * @param newerConfiguration added by the orchestrator, never by an agent: what it found on a host of this cluster when it connected
  * @param storage damaged WAL, rewinds and clones; absent if there are none
- * @param clients only in the reports to an orchestrator, and absent from 0.3.0
+ * @param clients only in the reports to an orchestrator
  * @param onlyMember true while the primary may run without a write deadline because it knows of no other member; absent otherwise
- * @param conditions the {@code troubles} with their codes; absent if there are none, and from 0.4.0. Read them with {@link Condition#in}
+ * @param conditions the {@code troubles} with their codes; absent if there are none. Read them with {@link Condition#in}
  * @param lagging on a primary that is not strict, the standbys that must not be synchronous: they do not keep up, or have not for long enough
  */
 @Withers

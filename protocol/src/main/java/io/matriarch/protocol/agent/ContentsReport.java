@@ -2,7 +2,6 @@ package io.matriarch.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.internal.catalog.CatalogReport;
-import io.matriarch.protocol.internal.condition.OlderSentences;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +61,7 @@ public record ContentsReport(
 
         /** Whether it is about that object. */
         public boolean isOf(String other) {
-            return object.map(other::equals).orElseGet(() -> OlderSentences.isAbout(sentence, other));
+            return object.filter(other::equals).isPresent();
         }
     }
 

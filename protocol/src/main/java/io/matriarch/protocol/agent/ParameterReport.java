@@ -2,7 +2,6 @@ package io.matriarch.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.Withers;
-import io.matriarch.protocol.internal.condition.OlderSentences;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ServerVersion;
 import java.util.ArrayList;
@@ -26,7 +25,7 @@ import java.util.TreeMap;
  * @param slots users' replication slots, where there are any
  * @param tls what it has loaded of its TLS configuration, where it has one
  * @param installed the version that it would run after a restart; absent in reports of earlier releases
- * @param overridden the parameters that ALTER SYSTEM has set; present with {@code altered}, except in reports of earlier releases
+ * @param overridden the parameters that ALTER SYSTEM has set; present with {@code altered}
  */
 @Withers
 public record ParameterReport(
@@ -168,9 +167,7 @@ public record ParameterReport(
     /** Whether ALTER SYSTEM has set the running value, so that no restart leads to the declared one. */
     public boolean keepsOverride(String name) {
         return !pending.containsKey(name)
-                && overridden
-                        .orElseGet(() -> OlderSentences.overridden(altered.orElse(List.of())))
-                        .contains(name);
+                && overridden.orElse(List.of()).contains(name);
     }
 
     /** What the host has to get for the server to be as declared, for people. */

@@ -11,9 +11,9 @@ import java.util.Optional;
  * What the journal says of the cluster's WAL.
  *
  * @param timeline the primary's; 1 in a standby cluster
- * @param reliedOn the position on which the decision to promote it relied, for agents of 0.3.0
+ * @param reliedOn the position on which the decision to promote it relied; stored, and read by no decision
  * @param replaces the system of another major version whose data a restore has given up
- * @param givenUp absent before the system is known, and from an orchestrator of 0.3.0
+ * @param givenUp absent before the system is known, and in what 0.3.0 has stored
  * @param standbyCluster whether what its upstream has given up counts too
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)

@@ -155,7 +155,7 @@ public final class RestoreCommand extends OperationCommand {
         var plan = server.post(Paths.restore(cluster) + "/plan", request(), RestorePlanBody.class);
         plan.warnings().forEach(warning -> shell().warn("matriarch: warning: " + warning));
         format().show(shell(), plan, () -> lines(plan).forEach(shell()::say));
-        show(plan, plan.destroys());
+        show(plan);
         return true;
     }
 

@@ -53,8 +53,7 @@ public final class TakeOverCommand extends OperationCommand {
                         () -> shell().say(
                                         "dry run: %s would take its repositories over; any other cluster would stop archiving there"
                                                 .formatted(cluster)));
-        plan.repositories().stream().filter(_ -> plan.plans().isEmpty()).forEach(forText()::say);
-        show(plan, Optional.of(plan.destroys()));
+        show(plan);
         return true;
     }
 

@@ -85,26 +85,16 @@ public abstract class PlannedCommand extends ChangeCommand {
         return new Query(path).with("dryRun", true).toString();
     }
 
-    /** Prints the plans of a dry run, unless the output is JSON. Of an older server it prints {@code destroys}. */
-    public final void show(Planned answer, Optional<List<DestructionBody>> destroys) {
+    /** Prints the plans of a dry run, unless the output is JSON. */
+    public final void show(Planned answer) {
         if (!format.isJson()) {
-            answer.plans()
-                    .map(PlanText::whole)
-                    .orElseGet(() -> DestroysText.lines(destroys))
-                    .forEach(shell()::say);
+            answer.plans().map(PlanText::whole).orElse(List.of()).forEach(shell()::say);
         }
     }
 
     private <T extends Planned> T send(ServerClient server, String path, Function<String, T> request) {
         if (dryRun) {
-            try {
-                return request.apply(dryRunOf(path));
-            } catch (CliFailure failure) {
-                throw failure.is("invalid-parameter")
-                        ? CliFailure.failed(
-                                "the server is of an earlier release, and makes no plan; use the command line of that release")
-                        : failure;
-            }
+            return request.apply(dryRunOf(path));
         }
         review(server, () -> request.apply(dryRunOf(path)));
         var answer = request.apply(path);
@@ -138,10 +128,7 @@ public abstract class PlannedCommand extends ChangeCommand {
                 agreed.addAll(harms);
             }
         } catch (CliFailure failure) {
-            if (failure.is("invalid-parameter")) {
-                shell().say("The server is of an earlier release, and shows no plan.");
-                ask(keyboard.get(), List.of());
-            } else if (!failure.isRefusal()) {
+            if (!failure.isRefusal()) {
                 throw failure;
             }
             // Otherwise the command is sent to have its refusal recorded. If the cluster has changed meanwhile, it can

@@ -24,9 +24,6 @@ public final class DryRun {
                         .formatted(decision.headline(), preview.primary().orElse("unknown")));
                 IncidentText.body(decision).forEach(shell::say);
                 PlanText.lines(preview.plans().orElse(List.of()), true).forEach(shell::say);
-                preview.warnings().stream()
-                        .filter(_ -> preview.plans().isEmpty())
-                        .forEach(warning -> shell.say("warning: " + warning));
                 DestroysText.lines(preview.destroys()).forEach(shell::say);
             }
         });

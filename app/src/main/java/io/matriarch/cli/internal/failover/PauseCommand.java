@@ -12,7 +12,6 @@ import io.matriarch.http.wire.PauseRequest;
 import io.matriarch.http.wire.RowBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.condition.Condition;
-import io.matriarch.protocol.internal.condition.OlderSentences;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -59,7 +58,6 @@ public final class PauseCommand extends PlannedCommand {
             var missing = server.get(Paths.cluster(cluster), ClusterBody.class).rows().stream()
                     .filter(row -> row.conditions().stream()
                             .noneMatch(one -> one.code().equals(Condition.Code.HANDS_OFF.word())))
-                    .filter(row -> !OlderSentences.confirmsHandsOff(row.note().orElse("")))
                     .map(RowBody::instance)
                     .toList();
             if (missing.isEmpty()) {

@@ -42,7 +42,7 @@ abstract class HostChangeCommand extends PlannedCommand {
             format().show(shell(), begun, () -> {
                 HostCommand.print(shell(), begun);
                 if (isDryRun()) {
-                    show(begun, Optional.empty());
+                    show(begun);
                 }
                 shell().say(begun.operation()
                         .map("started the operation %s"::formatted)

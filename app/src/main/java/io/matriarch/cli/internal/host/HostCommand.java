@@ -230,7 +230,7 @@ public final class HostCommand extends CommandGroup {
                             AnswerBody.class);
                     plans.addAll(answer.plans().orElse(List.of()));
                     if (isDryRun()) {
-                        show(answer, answer.destroys());
+                        show(answer);
                     } else {
                         forText().say(part.getKey() + ": aborted");
                     }

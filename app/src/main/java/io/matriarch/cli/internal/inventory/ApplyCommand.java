@@ -43,7 +43,7 @@ public final class ApplyCommand extends PlannedCommand {
     private static final Duration REPAIR = Duration.ofSeconds(30);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
-    /** About 100 clusters. Smaller inventories are sent in the form that older servers accept too. */
+    /** About 100 clusters. A smaller inventory is applied in one request. */
     private static final int LARGE_CHARACTERS = 32 << 10;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "Inventory file (YAML).")

@@ -154,7 +154,7 @@ public final class ScheduleCommand extends CommandGroup {
                     answer.plans()
                             .ifPresent(plans ->
                                     entry.set("plans", WireJson.lenient().valueToTree(plans)));
-                    show(answer, Optional.of(List.of()));
+                    show(answer);
                 }
             }
             if (chosen.isEmpty()) {

@@ -12,13 +12,13 @@ public final class DestroysText {
 
     private DestroysText() {}
 
-    /** @param destroys absent in the answer of a server of an earlier release, which must not pass for "nothing" */
+    /** @param destroys absent in an answer that is no plan, which must not pass for "nothing" */
     public static List<String> lines(
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<List<DestructionBody>> destroys) {
         return destroys.map(all -> listing(all.stream()
                         .map(one -> one.cluster() + ": " + one.what())
                         .toList()))
-                .orElse(List.of("destroys: unknown, because the server is of an earlier release"));
+                .orElse(List.of());
     }
 
     public static List<String> listing(List<String> items) {

@@ -67,7 +67,7 @@ abstract class SiteChangeCommand extends PlannedCommand {
 
     abstract ClusterName cluster();
 
-    /** @param preview in the body, which a server of an earlier release understands too */
+    /** @param preview whether it is a dry run */
     abstract Object request(boolean preview);
 
     String path() {

@@ -77,8 +77,7 @@ class RolloutProgressTest {
                                 Optional.empty(),
                                 Optional.empty(),
                                 Optional.empty(),
-                                Optional.of(altered),
-                                Optional.empty()))
+                                Optional.of(altered), Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(List.of("max_connections", "work_mem"))))
                 .react();
         assertThat(last(scene))
                 .isInstanceOfSatisfying(

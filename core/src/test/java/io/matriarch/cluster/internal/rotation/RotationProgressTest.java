@@ -76,7 +76,7 @@ class RotationProgressTest {
     @Test
     void aPrimaryThatCannotSetAPasswordDoesNotCompleteIt() {
         var scene = confirm(aCluster().commanded(ROTATE), 1, 2, 3);
-        var failure = List.of(new Shortfall("role replicator: no space left on device"));
+        var failure = List.of(Shortfall.of("role replicator", "no space left on device", false));
         confirm(scene, 2, 3).withParameters(1, report(scene, failure)).react();
         assertThat(last(scene)).isInstanceOf(PasswordsDistributed.class);
 

@@ -6,6 +6,6 @@ import java.util.Optional;
 /** The answer to a command, or to its dry run. */
 public interface Planned {
 
-    /** Absent in the answer of a server up to 0.4.0. */
+    /** Present in the answer to every dry run. */
     Optional<List<PlanBody>> plans();
 }

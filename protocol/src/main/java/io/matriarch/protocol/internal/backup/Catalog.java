@@ -1,7 +1,6 @@
 package io.matriarch.protocol.internal.backup;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.internal.condition.OlderSentences;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,7 +39,7 @@ public record Catalog(
 
     /** Whether its obstacle rules out the other hosts too. */
     public boolean obstructsEveryHost() {
-        return laterTablespace.orElseGet(() -> OlderSentences.laterTablespace(obstacle.orElse("")));
+        return laterTablespace.orElse(false);
     }
 
     /**

@@ -57,9 +57,7 @@ public record Condition(String code, SortedMap<String, String> values, String me
         CONSUMER_NOT_HELD,
         SUBSCRIPTION_BEHIND,
         /** No fault: {@code apply} shows it, and the table of {@code list} does not. */
-        ADVICE,
-        /** From an older agent. No values. */
-        OTHER;
+        ADVICE;
 
         public String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -80,12 +78,8 @@ public record Condition(String code, SortedMap<String, String> values, String me
         return of(code, message).with(SUBJECT, subject);
     }
 
-    /** Those of a report, also of an older agent. */
     public static List<Condition> in(AgentReport report) {
-        return report.conditions()
-                .orElseGet(() -> report.troubles().stream()
-                        .map(OlderSentences::condition)
-                        .toList());
+        return report.conditions().orElse(List.of());
     }
 
     public Condition with(String name, String value) {
@@ -115,7 +109,7 @@ public record Condition(String code, SortedMap<String, String> values, String me
                 .toList();
     }
 
-    /** Its entry in {@link AgentReport#troubles}, which older orchestrators and agents read. */
+    /** Its entry in {@link AgentReport#troubles}, without which 0.5.0 cannot read a report. */
     public String trouble() {
         return is(Code.ADVICE) ? AgentReport.ADVICE + message : message;
     }

@@ -1,4 +1,4 @@
-/** Typed conditions, and the one place that reads the sentences of older agents and journals. */
+/** Typed conditions, and the one place that reads the sentences of older journals. */
 @NullMarked
 package io.matriarch.protocol.internal.condition;
 

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A typed value decides whatever its sentence says, and a sentence of release 0.4.0 gives the same answer without it. */
+/** A typed value decides whatever its sentence says, and a sentence that 0.4.0 has stored gives the same answer without it. */
 class OlderSentencesTest {
 
     @Test
@@ -38,19 +38,16 @@ class OlderSentencesTest {
     @Test
     void aLaterTablespaceObstructsEveryHost() {
         var sentence = "a tablespace was created after backup 20260101-000000F began";
-        var older = new Catalog(List.of(), List.of(), Optional.empty(), Optional.of(sentence), Optional.empty());
 
-        assertThat(older.obstructsEveryHost()).isTrue();
         assertThat(Catalog.obstructed("reworded", true).obstructsEveryHost()).isTrue();
         assertThat(Catalog.obstructed(sentence, false).obstructsEveryHost()).isFalse();
     }
 
     @Test
     void anOverrideIsRecognized() {
-        var older = altered("ALTER SYSTEM overrides max_connections, work_mem on this instance", Optional.empty());
         var typed = altered("reworded", Optional.of(List.of("max_connections", "work_mem")));
 
-        assertThat(List.of(older, typed.with(SlotReport.NONE).with(TlsReport.NONE)))
+        assertThat(List.of(typed, typed.with(SlotReport.NONE).with(TlsReport.NONE)))
                 .allMatch(report -> report.keepsOverride("max_connections") && report.keepsOverride("work_mem"))
                 .noneMatch(report -> report.keepsOverride("max_wal_senders"));
     }
@@ -72,19 +69,13 @@ class OlderSentencesTest {
     }
 
     @Test
-    void theTroublesOfAnOlderAgentGetTheCodesThatDecisionsRead() {
+    void aClosedPrimaryIsReadFromItsCondition() {
         var primary = InstanceId.parse("pg-test-1");
         for (var reached :
                 List.of(List.<InstanceId>of(), List.of(InstanceId.parse("pg-test-3"), InstanceId.parse("pg-test-4")))) {
             var closed = new ClosedPrimary(primary, reached);
-            assertThat(OlderSentences.condition(closed.sentence())).isEqualTo(closed.condition());
+
             assertThat(ClosedPrimary.in(List.of(closed.condition()), primary)).contains(closed);
         }
-        assertThat(OlderSentences.condition(AgentReport.HANDS_OFF).code()).isEqualTo("hands-off");
-        assertThat(OlderSentences.condition("advice: upgrade it").trouble()).isEqualTo("advice: upgrade it");
-        assertThat(OlderSentences.condition("pgbouncer-leader exited: no port").subject())
-                .isEqualTo("pgbouncer-leader");
-        assertThat(OlderSentences.condition("haproxy is not installed (apt)").code())
-                .isEqualTo("other");
     }
 }
