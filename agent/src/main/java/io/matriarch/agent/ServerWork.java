@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.agent.postgres.internal.discard.DiscardRule;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;

@@ -10,6 +10,7 @@ import io.matriarch.protocol.internal.ClosedPrimary;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.testing.Scene;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,15 @@ class ClosedPrimarySwitchoverTest {
                         instance(1),
                         IntStream.of(reached).mapToObj(Scene::instance).toList())
                 .condition();
+    }
+
+    @Test
+    void theSentenceOfAnAgentBefore050DecidesNothing() {
+        var report = scene.withTrouble(2, closed(3)).seen().node(instance(2)).report().orElseThrow();
+        var older = report.withConditions(Optional.empty());
+
+        assertThat(older.troubles()).containsExactly(closed(3).message());
+        assertThat(Condition.in(older)).isEmpty();
     }
 
     private List<SwitchoverStarted> switchovers() {

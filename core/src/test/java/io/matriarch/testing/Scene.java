@@ -572,7 +572,7 @@ public final class Scene {
                 last.awaitsFirstWrite(),
                 Optional.empty(),
                 storage,
-                site);
+                site).withConditions(last.conditions());
         reports.put(instance(seq), report);
         seen = seen.with(instance(seq), node -> node.reported(report, now));
         return this;

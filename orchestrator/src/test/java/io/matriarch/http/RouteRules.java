@@ -5,6 +5,8 @@ import io.matriarch.http.internal.route.Parameters;
 import io.matriarch.http.internal.route.Reply;
 import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.Problem;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,10 +18,14 @@ import java.util.stream.Stream;
 /** The parameters and errors that a route has by its kind, added to those of its {@link io.matriarch.http.internal.route.Contract}. */
 final class RouteRules {
 
+    private static final Parameter CLUSTER =
+            Parameter.path("name", ClusterName.class, "").suchAs("pg-test");
+    private static final Parameter INSTANCE = Parameter.path("id", InstanceId.class, "").suchAs("pg-test-2");
+
     /** The document describes these once, and refers to them. */
     static final List<Parameter> SHARED_PARAMETERS = List.of(
-            Parameters.CLUSTER,
-            Parameters.INSTANCE,
+            CLUSTER,
+            INSTANCE,
             Parameters.IF_MATCH,
             Parameters.IDEMPOTENCY_KEY,
             Parameters.FROM,

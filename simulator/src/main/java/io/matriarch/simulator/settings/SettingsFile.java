@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A file of one's own settings, HOCON; {@link #EXAMPLE} has every key. What it lacks is taken from the defaults; what it has and
+ * A file of one's own settings, HOCON; {@code docs/simulate.conf} has every key. What it lacks is taken from the defaults; what it has and
  * should not is refused by name.
  */
 public final class SettingsFile {

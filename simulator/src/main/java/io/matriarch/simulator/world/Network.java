@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The ways between hosts, each direction for itself. A message takes its time, and gets lost when the way is cut at the moment it
- * is sent or at the moment it would arrive. Order is kept by whoever needs it ({@link #sendInOrder}).
+ * is sent or at the moment it would arrive. Order is kept by whoever needs it.
  */
 public final class Network {
 

@@ -12,10 +12,6 @@ public final class Parameters {
     public static final String MOMENT = "An ISO 8601 time, a UTC date, or an age such as `12h`.";
 
     public static final int LONGEST_IDEMPOTENCY_KEY = 255;
-
-    public static final Parameter CLUSTER =
-            Parameter.path("name", ClusterName.class, "").suchAs("pg-test");
-    public static final Parameter INSTANCE = Parameter.path("id", InstanceId.class, "").suchAs("pg-test-2");
     public static final Parameter IF_MATCH = Parameter.header(
             "If-Match",
             String.class,
