@@ -88,7 +88,7 @@ final class JournalCommandTest {
 
     @Test
     void saysWhichKeyABackupNeeds() throws IOException {
-        var opened = SecretEncryption.open(JournalConfig.inFile(directory.resolve("first")), false, new SecureRandom());
+        var opened = SecretEncryption.open(JournalConfig.inFile(directory.resolve("first")), false, new SecureRandom(), (_, _) -> {});
         try (var _ = opened.database()) {
             opened.store().put(new ClusterName("pg-test"), "postgres", new Secret("hidden"));
         }

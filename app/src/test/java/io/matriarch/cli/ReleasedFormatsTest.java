@@ -70,7 +70,7 @@ final class ReleasedFormatsTest {
                 .contains("event_journal 17", "matriarch_secret 18");
 
         run("audit", "verify", "--config", config, "--head", AUDIT_HEAD_4);
-        var opened = SecretEncryption.open(journalIn(directory), false, new SecureRandom());
+        var opened = SecretEncryption.open(journalIn(directory), false, new SecureRandom(), (_, _) -> {});
         try (var _ = opened.database()) {
             assertThat(opened.store().get(new ClusterName("pg-test"), "postgres"))
                     .contains(new Secret("GTAhI9AMlpdVtSVY-ylU1wJhD1HXLtPy"));
@@ -100,7 +100,7 @@ final class ReleasedFormatsTest {
 
     private static void assertIsTheJournalOfFormat5(Path directory, String config) {
         var cluster = new ClusterName("pg-demo");
-        var opened = SecretEncryption.open(journalIn(directory), false, new SecureRandom());
+        var opened = SecretEncryption.open(journalIn(directory), false, new SecureRandom(), (_, _) -> {});
         try (var database = opened.database()) {
             var events = new JdbcEventLog(database.dataSource());
             assertThat(events.at(cluster, 220).state().epoch()).isEqualTo(new Epoch(4));

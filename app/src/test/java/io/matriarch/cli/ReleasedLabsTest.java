@@ -63,7 +63,7 @@ final class ReleasedLabsTest {
         }
         unpackJournal(format, directory);
 
-        var opened = SecretEncryption.open(journalIn(directory), false, new SecureRandom());
+        var opened = SecretEncryption.open(journalIn(directory), false, new SecureRandom(), (_, _) -> {});
         try (var database = opened.database()) {
             var state = new JdbcEventLog(database.dataSource())
                     .at(CLUSTER, Long.MAX_VALUE)

@@ -60,8 +60,9 @@ final class TlsSystemIT {
         var jar = Path.of(released.output().lines().toList().getLast());
         try (var lab = Lab.build(jar, new Net("mxtl", "10.97.41"), settings(1 << 20), 3, time, _ -> {})) {
             run(lab, tls -> {
-                tls.restartOrchestrator("");
-                tls.await("the upgrade", () -> lab.hosts().stream().allMatch(TlsSystemIT::isUpgraded) && lab.isWell());
+                ColdUpgrade.stop(lab, lab.hosts());
+                lab.orchestrator().start();
+                tls.await("the upgrade", lab::isWell);
                 tls.await("the new agents to report their clients", () -> !tls.lacksClients());
                 assertThat(tls.apply())
                         .as("the apply that takes the changed defaults")
@@ -273,14 +274,6 @@ final class TlsSystemIT {
         return tls.lab().hosts().stream()
                 .flatMap(host -> SERVING.stream().map(port -> tls.served(host, port)))
                 .toList();
-    }
-
-    private static boolean isUpgraded(LabHost host) {
-        return TlsLab.run(List.of(
-                        "cat",
-                        FILES.node(host.instance()).resolve("agent/agent.log").toString()))
-                .output()
-                .contains("replacing the agent with process");
     }
 
     private static String haproxy(LabHost host) {

@@ -1,7 +1,9 @@
 package io.matriarch.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.installation.InstallationFailure;
 import io.matriarch.installation.NodeProcesses;
 import io.matriarch.installation.Time;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A cluster that a release has built goes on with this build while clients write. Needs root. */
+/** A cluster of the last release goes on with this build while clients write, and one of an earlier release once it was stopped. Needs root. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class UpgradeSystemIT {
 
@@ -36,15 +38,14 @@ final class UpgradeSystemIT {
     /** Longer than a lease lasts, so the new agents have had to renew it. */
     private static final Duration AFTERWARDS = Duration.ofSeconds(15);
 
-    /** The releases whose watchdog process can only kill. */
-    private static final Set<String> WITHOUT_FREEZE = Set.of("a4210895", "1f848dfb", "973606ed", "a4d2961a");
+    private static final String JOURNAL_COPY = "glob:**/journal.mv.db.before-*";
 
     private final Time time = Time.real();
 
     @ParameterizedTest(name = "from {0}, pg_rpo {1}")
     @CsvSource({"3ca1d16b, 0", "3ca1d16b, 1048576"})
     void fromTheLastRelease(String release, long rpoBytes) throws Exception {
-        replacesAgentsOneAtATimeWithNoRestartAndNoFailedWrite(release, rpoBytes);
+        inLabOf(release, rpoBytes, this::replacesAgentsOneAtATimeWithNoRestartAndNoFailedWrite);
     }
 
     @ParameterizedTest(name = "from {0}, pg_rpo {1}")
@@ -59,13 +60,18 @@ final class UpgradeSystemIT {
         "a4d2961a, 1048576"
     })
     void fromEarlierReleases(String release, long rpoBytes) throws Exception {
-        replacesAgentsOneAtATimeWithNoRestartAndNoFailedWrite(release, rpoBytes);
+        inLabOf(release, rpoBytes, this::isRefusedUntilTheClusterIsStopped);
     }
 
-    private void replacesAgentsOneAtATimeWithNoRestartAndNoFailedWrite(String release, long rpoBytes) throws Exception {
+    private interface Scenario {
+        void in(Lab lab) throws Exception;
+    }
+
+    private void inLabOf(String release, long rpoBytes, Scenario scenario) throws Exception {
         try (var lab = Lab.build(releasedJar(release), NET, settings(rpoBytes), 3, time, _ -> {})) {
             try {
-                upgradeWhileClientsWrite(lab, release);
+                createTable(lab);
+                scenario.in(lab);
             } catch (AssertionError | Exception failure) {
                 System.err.println("the logs are kept in " + lab.keepLogs());
                 throw failure;
@@ -73,13 +79,64 @@ final class UpgradeSystemIT {
         }
     }
 
-    private void upgradeWhileClientsWrite(Lab lab, String release) throws Exception {
+    private void createTable(Lab lab) throws Exception {
         var primary = lab.hosts().getFirst();
         try (var connection = ServiceClients.connect(url(primary, POSTGRES), lab.login());
                 var statement = connection.createStatement()) {
             statement.execute("create table seen (at timestamptz default now())");
         }
         assertThat(time.await(LIMIT, () -> isServed(lab))).isTrue();
+    }
+
+    private void isRefusedUntilTheClusterIsStopped(Lab lab) throws Exception {
+        var primary = lab.hosts().getFirst();
+        var old = lab.hosts().stream().flatMap(host -> agents(host).stream()).toList();
+        var oldIds = lab.hosts().stream().map(UpgradeSystemIT::agentInCharge).toList();
+        var started = postmasterStartTimes(lab);
+        lab.orchestrator().kill();
+
+        assertThatThrownBy(() -> lab.orchestrator().start())
+                .isInstanceOf(InstallationFailure.class)
+                .hasMessageContaining("orchestrator exited");
+
+        assertThat(lab.files().log("orchestrator"))
+                .content()
+                .contains(
+                        "Running, by their keys in etcd: " + lab.cluster(),
+                        "A live upgrade goes through 0.5.0",
+                        "stop the clusters first");
+        assertThat(lab.files().orchestrator()).isDirectoryNotContaining(JOURNAL_COPY);
+        assertThat(lab.hosts().stream().map(UpgradeSystemIT::agentInCharge)).isEqualTo(oldIds);
+        assertThat(postmasterStartTimes(lab)).isEqualTo(started);
+        assertThat(time.await(LIMIT, () -> isServed(lab))).isTrue();
+        assertThat(primary.ask("create table kept as select generate_series(1, 1000) n")).isPresent();
+
+        // This host is out of reach during the upgrade, so its agent goes on running.
+        var absent = lab.hosts().getLast();
+        var present = lab.hosts().subList(0, lab.hosts().size() - 1);
+        absent.cut(true);
+        ColdUpgrade.stop(lab, present);
+        lab.orchestrator().start();
+
+        assertThat(lab.files().orchestrator()).isDirectoryContaining(JOURNAL_COPY);
+        assertThat(time.await(LIMIT, () -> present.stream().allMatch(host -> isUpgraded(host, old))))
+                .as("new agents on the stopped hosts")
+                .isTrue();
+        assertThat(agentInCharge(absent)).isEqualTo(oldIds.getLast());
+
+        absent.cut(false);
+
+        assertThat(time.await(LIMIT, () -> isUpgraded(absent, old)))
+                .as("the agent that returns is replaced")
+                .isTrue();
+        assertThat(time.await(LIMIT, () -> lab.isWell() && isServed(lab))).isTrue();
+        assertThat(lab.hosts())
+                .allSatisfy(host -> assertThat(host.ask("select count(*) from kept")).contains("1000"));
+        assertThat(lab.api().verify().holds()).isTrue();
+    }
+
+    private void replacesAgentsOneAtATimeWithNoRestartAndNoFailedWrite(Lab lab) throws Exception {
+        var primary = lab.hosts().getFirst();
         var started = postmasterStartTimes(lab);
         var before = lab.api().cluster();
         var oldWatchdogs = watchdogs(primary);
@@ -99,12 +156,7 @@ final class UpgradeSystemIT {
         }
 
         assertThat(postmasterStartTimes(lab)).isEqualTo(started);
-        if (WITHOUT_FREEZE.contains(release)) {
-            assertThat(watchdogs(primary))
-                    .as("the old watchdog cannot freeze")
-                    .hasSize(1)
-                    .doesNotContainAnyElementsOf(oldWatchdogs);
-        } else if (lab.settings().rpoBytes() == 0) {
+        if (lab.settings().rpoBytes() == 0) {
             // Its deadline is waived, and a watchdog without one exits with its agent.
             assertThat(watchdogs(primary)).hasSize(1);
         } else {

@@ -36,7 +36,7 @@ public record LeaderKeys(String prefix) {
     }
 
     /** By the member's {@code patroni_name}. */
-    String member(String name) {
+    public String member(String name) {
         return prefix + "members/" + name;
     }
 

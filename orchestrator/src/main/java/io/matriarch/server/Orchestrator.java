@@ -117,7 +117,9 @@ public final class Orchestrator implements AutoCloseable {
         var encryption = SecretEncryption.open(
                 settings.journal(),
                 settings.journal().canBeShared() && !settings.seeds().isEmpty(),
-                SecureChance.system());
+                SecureChance.system(),
+                (old, itsSecrets) ->
+                        OldClusters.requireStopped(new JdbcEventLog(old), new EtcdSettings(etcd, itsSecrets), Ticker.system()));
         var journal = keep(encryption.database());
         var writes = keep(JournalWatch.begin(journal, Pause.real()));
         var blocking = keep(Executors.newThreadPerTaskExecutor(

@@ -5,11 +5,23 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.ConfigReading;
+import io.matriarch.persistence.journal.JournalConfig;
+import io.matriarch.persistence.journal.JournalDatabase;
+import io.matriarch.persistence.journal.PersistenceIds;
+import io.matriarch.persistence.journal.Statements;
+import io.matriarch.persistence.serialization.EventManifests;
+import io.matriarch.persistence.serialization.JournalCodec;
+import io.matriarch.persistence.serialization.JournalSerializer;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +54,44 @@ class OrchestratorTest {
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("127.0.0.1:%d (matriarch.cluster.listen)", taken.getLocalPort())
                     .hasMessageEndingWith("Address already in use");
+        }
+    }
+
+    @Test
+    void leavesAJournalOf040AsItIsWhileEtcdDoesNotAnswer() throws IOException, SQLException {
+        try (var silent = taken()) {
+            var endpoint = "http://127.0.0.1:" + silent.getLocalPort();
+            writeJournalOf040(ClusterSettings.defaults().withEtcdEndpoints(List.of(endpoint)));
+
+            assertThat(startOn(0, 0))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContainingAll(
+                            "It is unknown whether pg-test is running: etcd does not answer",
+                            "A live upgrade goes through 0.5.0",
+                            "stop the clusters first");
+        }
+
+        try (var files = Files.list(directory)) {
+            assertThat(files.map(file -> file.getFileName().toString()))
+                    .as("no copy of the journal, and no key")
+                    .containsExactlyInAnyOrder("journal.mv.db", "matriarch.conf", "empty");
+        }
+    }
+
+    private void writeJournalOf040(ClusterSettings settings) throws SQLException {
+        var event = new ClusterRegistered(new ClusterName("pg-test"), settings, Instant.EPOCH);
+        try (var journal = JournalDatabase.open(JournalConfig.inFile(directory.resolve("journal")));
+                var connection = journal.dataSource().getConnection()) {
+            Statements.update(
+                    connection,
+                    """
+                    INSERT INTO "event_journal" ("persistence_id", "sequence_number", "writer", "write_timestamp", "adapter_manifest",
+                    "event_ser_id", "event_ser_manifest", "event_payload") VALUES (?, 1, 'test', 0, '', ?, ?, ?)""",
+                    PersistenceIds.of(event.cluster()),
+                    JournalSerializer.IDENTIFIER,
+                    EventManifests.of(event).toString(),
+                    new JournalCodec().encode(event));
+            Statements.update(connection, "COMMENT ON TABLE \"event_journal\" IS '0.4.0'");
         }
     }
 

@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
 /**
  * Speaks the control channel's language and does nothing else. It is packed into a jar of its own and started on the "node", so
  * it may use the JDK only. Every line that it hears is appended to {@code received} beside its socket. While there is a pipe called
- * {@code busy} beside it, it greets nobody before something has come out of that.
+ * {@code busy} beside it, it greets nobody before something has come out of that. It says the lines of {@code greets-PID} before its
+ * welcome, and those of {@code reports-PID} in place of its report.
  */
 public final class FakeAgent {
 
@@ -99,19 +100,26 @@ public final class FakeAgent {
                 if (Files.exists(directory.resolve("busy"))) {
                     Files.readString(directory.resolve("busy"));
                 }
-                answer(line, out, instance);
+                answer(line, out, directory, instance);
             }
         } catch (IOException gone) {
             System.err.println("a connection ended: " + gone);
         }
     }
 
-    private static void answer(String line, Writer out, String instance) throws IOException {
+    private static void answer(String line, Writer out, Path directory, String instance) throws IOException {
+        var greeting = directory.resolve("greets-" + ProcessHandle.current().pid());
+        var report = directory.resolve("reports-" + ProcessHandle.current().pid());
         if (line.contains("\"type\":\"hello\"")) {
+            if (Files.exists(greeting)) {
+                say(out, Files.readString(greeting));
+            }
             say(
                     out,
                     "{\"type\":\"welcome\",\"protocolVersion\":1,\"build\":\"fake\",\"instance\":\"%s\",\"processId\":%d}"
                             .formatted(instance, ProcessHandle.current().pid()));
+        } else if (line.contains("\"type\":\"request-report\"") && Files.exists(report)) {
+            say(out, Files.readString(report));
         } else if (line.contains("\"type\":\"request-report\"")) {
             say(
                     out,

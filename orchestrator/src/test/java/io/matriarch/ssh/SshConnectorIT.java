@@ -51,6 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Against a real sshd; the agent is {@link FakeAgent}, in a process of its own. */
@@ -386,6 +387,25 @@ class SshConnectorIT {
                 LIMIT, () -> assertThat(Path.of("/proc/" + process + "/cwd")).doesNotExist());
         assertThat(agentFile(FIRST, AgentJar.of(local.resolve("fake-one.jar")).name()))
                 .doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"greets, true", "greets, false", "reports, true", "reports, false"})
+    void replacesAnAgentOfAnOlderReleaseAndPassesOnNothingThatItSays(String when, boolean isReadable) throws IOException {
+        var process = open(FIRST).attached().processId();
+        var leads = """
+                {"type":"report","report":{"sequence":1,"instance":"pg-test-1","accepted":7,"authority":"PT8S","heldEpoch":7,\
+                "postgres":{"state":"RUNNING","role":"PRIMARY","standbys":[],"supplies":{}},"outcomes":[],"troubles":["old"]}}""";
+        Files.writeString(agentFile(FIRST, when + "-" + process), isReadable ? leads : leads.replace("RUNNING", "UP"));
+
+        try (var newer = connector("two")) {
+            var again = open(newer, FIRST);
+
+            assertThat(again.attached().processId()).isNotEqualTo(process);
+            assertThat(List.copyOf(again.events())).noneMatch(LinkEvent.Received.class::isInstance);
+        }
+        Eventually.asserting(
+                LIMIT, () -> assertThat(Path.of("/proc/" + process + "/cwd")).doesNotExist());
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.h2.message.DbException;
 import org.h2.mvstore.MVStoreException;
@@ -47,9 +48,28 @@ public final class JournalDatabase implements AutoCloseable {
      * @throws JournalException when it cannot be reached, another process has the file, or a newer version has been here
      */
     public static JournalDatabase open(JournalConfig config) {
+        return open(config, false, _ -> {});
+    }
+
+    /**
+     * The same for an orchestrator.
+     *
+     * @param ifOld gets a journal whose last orchestrator was of a release before 0.5.0, before anything is migrated or written, and throws
+     *     to leave it so
+     */
+    public static JournalDatabase openToServe(JournalConfig config, Consumer<DataSource> ifOld) {
+        return open(config, true, ifOld);
+    }
+
+    private static JournalDatabase open(JournalConfig config, boolean serves, Consumer<DataSource> ifOld) {
         var pool = ConnectionPool.open(config);
         try {
             var backup = UpgradeBackup.of(config);
+            var isOld = backup.isOld(pool);
+            if (isOld) {
+                ifOld.accept(pool);
+            }
+            var staysOld = isOld && !serves;
             if (backup.isDue(pool)) {
                 Schema.refuseNewer(pool, config.kind());
                 pool.close();
@@ -57,17 +77,17 @@ public final class JournalDatabase implements AutoCloseable {
                 pool = ConnectionPool.open(config);
                 if (config.file().isPresent()) {
                     // A migration that fails must not lead to another copy at each start.
-                    backup.record(pool);
+                    backup.record(pool, staysOld);
                 }
             }
-            Schema.migrate(pool, config.kind(), backup::record);
+            Schema.migrate(pool, config.kind(), database -> backup.record(database, staysOld));
             if (isMostlyUnused(pool, config)) {
                 pool.close();
                 tryToCompact(config);
                 pool = ConnectionPool.open(config);
             }
             return new JournalDatabase(pool, config);
-        } catch (JournalException unusable) {
+        } catch (RuntimeException unusable) {
             pool.close();
             throw unusable;
         }

@@ -79,6 +79,16 @@ final class Schema {
         }
     }
 
+    /** Whether the step with that number is still to be taken. Writes nothing. */
+    static boolean isBefore(DataSource database, DatabaseKind kind, int step) {
+        try {
+            var last = flyway(database, kind).info().current();
+            return last == null || !last.getVersion().isAtLeast(Integer.toString(step));
+        } catch (FlywayException failed) {
+            throw new JournalException("cannot read the journal's schema: " + failed.getMessage(), failed);
+        }
+    }
+
     private static void refuseNewer(MigrationInfo[] steps) {
         Stream.of(steps)
                 .filter(step -> step.getState() == MigrationState.FUTURE_SUCCESS

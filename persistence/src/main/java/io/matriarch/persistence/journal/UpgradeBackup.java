@@ -25,6 +25,12 @@ record UpgradeBackup(JournalConfig config, String version) {
 
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeBackup.class);
 
+    /** Follows the version of a command such as {@code journal backup}, which replaces no agent, where it has found an old journal. */
+    private static final String STILL_OLD = ", last served before 0.5.0";
+
+    /** 0.4.0 brought it, and was the first release to record its version. */
+    private static final int FIRST_SCHEMA_WITH_VERSION = 5;
+
     static UpgradeBackup of(JournalConfig config) {
         var version = UpgradeBackup.class.getPackage().getImplementationVersion();
         return new UpgradeBackup(config, Objects.requireNonNullElse(version, "development"));
@@ -32,10 +38,23 @@ record UpgradeBackup(JournalConfig config, String version) {
 
     /** Whether the journal exists, and another version has opened it last. */
     boolean isDue(DataSource database) {
-        return new Transactions(database)
-                .run("read the version of the journal", this::comment)
-                .filter(last -> !last.equals(version))
+        return lastVersion(database)
+                .filter(last -> !last.equals(version) && !last.equals(version + STILL_OLD))
                 .isPresent();
+    }
+
+    /** Whether the journal exists, and its last orchestrator was of a release before 0.5.0. */
+    boolean isOld(DataSource database) {
+        return lastVersion(database)
+                .filter(last -> last.isEmpty()
+                        // A copy of a later journal can lack the comment too, as after pg_restore --no-comments.
+                        ? Schema.isBefore(database, config.kind(), FIRST_SCHEMA_WITH_VERSION)
+                        : last.startsWith("0.4.") || last.endsWith(STILL_OLD))
+                .isPresent();
+    }
+
+    private Optional<String> lastVersion(DataSource database) {
+        return new Transactions(database).run("read the version of the journal", this::comment);
     }
 
     private Optional<String> comment(Connection connection) throws SQLException {
@@ -97,14 +116,20 @@ record UpgradeBackup(JournalConfig config, String version) {
         }
     }
 
-    /** Notes that this version has opened the journal. */
-    void record(DataSource database) {
+    /**
+     * Notes that this version has opened the journal.
+     *
+     * @param staysOld whether it {@link #isOld} afterwards, unless an orchestrator of this version has opened it meanwhile
+     */
+    void record(DataSource database, boolean staysOld) {
+        var text = staysOld ? version + STILL_OLD : version;
         new Transactions(database).run("record the version of the journal", connection -> {
-            if (!comment(connection).equals(Optional.of(version))) {
+            var last = comment(connection).orElse("");
+            if (!last.equals(version) && !last.equals(text)) {
                 Statements.update(
-                        connection, "COMMENT ON TABLE \"event_journal\" IS '%s'".formatted(version.replace("'", "''")));
+                        connection, "COMMENT ON TABLE \"event_journal\" IS '%s'".formatted(text.replace("'", "''")));
             }
-            return version;
+            return text;
         });
     }
 }

@@ -13,6 +13,8 @@ import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.BiConsumer;
+import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,9 +38,10 @@ public final class SecretEncryption {
      *
      * @param shared whether other orchestrators may be running. They may lack the key, so a journal whose secrets are all in clear is left
      *     {@linkplain #isPending pending}
+     * @param ifOld as for {@link JournalDatabase#openToServe}, with the secrets to read
      */
-    public static SecretEncryption open(JournalConfig config, boolean shared, SecureRandom random) {
-        var database = JournalDatabase.open(config);
+    public static SecretEncryption open(JournalConfig config, boolean shared, SecureRandom random, BiConsumer<DataSource, SecretStore> ifOld) {
+        var database = JournalDatabase.openToServe(config, old -> ifOld.accept(old, asTheyAre(config, old, random)));
         try {
             var table = new Transactions(database.dataSource()).run("read the secrets", SecretTable::read);
             var key = keyFor(config, table.keyIds(), random);
@@ -52,6 +55,16 @@ public final class SecretEncryption {
             database.close();
             throw failed;
         }
+    }
+
+    /** Creates no key, and encrypts nothing. */
+    private static SecretStore asTheyAre(JournalConfig config, DataSource database, SecureRandom random) {
+        var used = new Transactions(database).run("read the secrets", SecretTable::read).keyIds();
+        if (used.isEmpty()) {
+            return new JdbcSecretStore(database, random);
+        }
+        var codec = new SecretCodec(keyFor(config, used, random).orElseThrow(), false, random);
+        return new JdbcSecretStore(database, random, () -> codec);
     }
 
     private static Optional<EncryptionKey> keyFor(JournalConfig config, SortedSet<String> used, SecureRandom random) {

@@ -62,7 +62,7 @@ class SecretEncryptionIT {
         var file = Path.of(config.file().orElseThrow() + ".mv.db");
         assertThat(Files.readString(file, ISO_8859_1)).contains(MARKER);
 
-        var opened = SecretEncryption.open(config, false, random);
+        var opened = SecretEncryption.open(config, false, random, (_, _) -> {});
         try (var database = opened.database()) {
             assertThat(Files.readString(file, ISO_8859_1)).doesNotContain(MARKER);
             assertThat(opened.store().get(CLUSTER, "postgres")).contains(PASSWORD);
@@ -88,14 +88,14 @@ class SecretEncryptionIT {
         var id = EncryptionKey.read(file).orElseThrow().id();
 
         Files.delete(file);
-        assertThatThrownBy(() -> SecretEncryption.open(config, false, random))
+        assertThatThrownBy(() -> SecretEncryption.open(config, false, random, (_, _) -> {}))
                 .hasMessageContainingAll(id, file + " does not exist", "nothing was changed");
         assertThat(file).doesNotExist();
         Files.writeString(file, "ab".repeat(32));
-        assertThatThrownBy(() -> SecretEncryption.open(config, false, random))
+        assertThatThrownBy(() -> SecretEncryption.open(config, false, random, (_, _) -> {}))
                 .hasMessageContainingAll(id, file + " holds key ");
         Files.writeString(file, "hunter2");
-        assertThatThrownBy(() -> SecretEncryption.open(config, false, random))
+        assertThatThrownBy(() -> SecretEncryption.open(config, false, random, (_, _) -> {}))
                 .hasMessageContaining(file + " is invalid")
                 .hasMessageNotContaining("hunter2");
 
@@ -105,7 +105,7 @@ class SecretEncryptionIT {
 
     @Test
     void aValueThatIsCopiedToAnotherRowDoesNotDecrypt() {
-        var opened = SecretEncryption.open(encrypted(h2()), false, random);
+        var opened = SecretEncryption.open(encrypted(h2()), false, random, (_, _) -> {});
         try (var database = opened.database()) {
             column(
                     database,
@@ -119,12 +119,12 @@ class SecretEncryptionIT {
     void aSharedJournalStaysInClearUntilAllOrchestratorsHaveTheKey() throws Exception {
         var keyless = inClear(postgresql());
         var keyed = withKeyFile(keyless);
-        assertThatThrownBy(() -> SecretEncryption.open(keyed, true, random))
+        assertThatThrownBy(() -> SecretEncryption.open(keyed, true, random, (_, _) -> {}))
                 .hasMessageContainingAll("does not exist", "openssl rand");
         EncryptionKey.generate(random).writeTo(keyed.keyFile().path());
 
-        var without = SecretEncryption.open(keyless, true, random);
-        var with = SecretEncryption.open(keyed, true, random);
+        var without = SecretEncryption.open(keyless, true, random, (_, _) -> {});
+        var with = SecretEncryption.open(keyed, true, random, (_, _) -> {});
         try (var _ = without.database();
                 var database = with.database()) {
             assertThat(with.isPending()).isTrue();
@@ -137,7 +137,7 @@ class SecretEncryptionIT {
             assertThatThrownBy(() -> without.store().get(CLUSTER, "postgres"))
                     .hasMessageContaining("which this orchestrator does not have");
         }
-        assertThatThrownBy(() -> SecretEncryption.open(keyless, true, random))
+        assertThatThrownBy(() -> SecretEncryption.open(keyless, true, random, (_, _) -> {}))
                 .hasMessageContaining("matriarch.journal.key-file");
     }
 
@@ -181,7 +181,7 @@ class SecretEncryptionIT {
 
     @Test
     void theFingerprintOfARequestIsNotStoredAndStillIdentifiesIt() {
-        var opened = SecretEncryption.open(h2(), false, random);
+        var opened = SecretEncryption.open(h2(), false, random, (_, _) -> {});
         try (var database = opened.database()) {
             var stored = new JdbcIdempotencyKeys(database.dataSource());
             var first = new Attempt("key", "digest", "1");
@@ -233,7 +233,7 @@ class SecretEncryptionIT {
     }
 
     private JournalConfig encrypted(JournalConfig config) {
-        var opened = SecretEncryption.open(config, false, random);
+        var opened = SecretEncryption.open(config, false, random, (_, _) -> {});
         try (var _ = opened.database()) {
             opened.store().put(CLUSTER, "postgres", PASSWORD);
         }
@@ -241,7 +241,7 @@ class SecretEncryptionIT {
     }
 
     private void assertReadable(JournalConfig config) {
-        var opened = SecretEncryption.open(config, false, random);
+        var opened = SecretEncryption.open(config, false, random, (_, _) -> {});
         try (var database = opened.database()) {
             assertThat(opened.store().get(CLUSTER, "postgres")).contains(PASSWORD);
             assertThat(column(database, VALUES)).noneMatch(value -> value.contains(MARKER));
