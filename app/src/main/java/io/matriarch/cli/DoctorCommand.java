@@ -16,7 +16,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code matriarch doctor}. */
 @Command(
         name = "doctor",
         description = "Check the orchestrator, etcd and the hosts, and print a remedy for each problem.",
@@ -50,7 +49,7 @@ public final class DoctorCommand implements Subcommand, Callable<Integer> {
     @Option(names = "--output", paramLabel = "text|json", description = "Output format (default: ${DEFAULT-VALUE}).")
     private Output output = Output.text;
 
-    /** Spelt as on the command line. */
+    /** Lower case, as on the command line. */
     enum Output {
         text,
         json

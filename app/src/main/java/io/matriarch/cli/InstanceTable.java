@@ -5,12 +5,11 @@ import io.matriarch.http.wire.RowBody;
 import io.matriarch.text.Amounts;
 import java.util.List;
 
-/** Instances as people read them. */
+/** The table of instances that {@code list} prints. */
 public final class InstanceTable {
 
     private InstanceTable() {}
 
-    /** A line for the head, and one for each row. */
     public static List<String> lines(List<RowBody> rows) {
         var table = new Table(
                 "CLUSTER",

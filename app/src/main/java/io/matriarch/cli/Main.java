@@ -124,7 +124,7 @@ public final class Main implements Runnable {
         System.exit(run(shell, args));
     }
 
-    /** Runs one command line and says what to exit with. */
+    /** Runs one command line and returns its exit code. */
     static int run(Shell shell, String... args) {
         // A restarted agent has seconds to renew a lease, and building the other commands takes part of them.
         var commands = args.length > 0 && args[0].equals("agent")
@@ -195,7 +195,7 @@ public final class Main implements Runnable {
         };
     }
 
-    /** What is wrong has to stay on the screen, so the whole help is shown only to who has not named a command. */
+    /** Shows the whole help only if no command was named, so that the error stays on the screen. */
     private static int onMistake(Shell shell, CommandLine.ParameterException mistake) {
         var command = mistake.getCommandLine();
         shell.err().println(mistake.getMessage());

@@ -7,6 +7,6 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 interface Program {
 
-    /** Runs and says what to exit with. */
+    /** Returns the exit code. */
     int run(@Nullable Path config) throws Exception;
 }

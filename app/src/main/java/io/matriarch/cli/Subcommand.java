@@ -1,7 +1,7 @@
 package io.matriarch.cli;
 
 /**
- * A command of {@code matriarch} that lives in another room: a class with picocli's {@code @Command}, found by
- * {@link java.util.ServiceLoader}. It is made at every start of any command, so its constructor does nothing.
+ * A picocli command that {@link java.util.ServiceLoader} finds. It is constructed at the start of every command, so its
+ * constructor must do nothing.
  */
 public interface Subcommand {}

@@ -3,7 +3,7 @@ package io.matriarch.demo;
 import io.matriarch.protocol.id.InstanceId;
 
 /**
- * A server said that a row is committed.
+ * A commit that a server has acknowledged.
  *
  * @param number of the row
  * @param nanos when, as {@link io.matriarch.runtime.Ticker#nanos} counts

@@ -14,14 +14,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** One fault in the leader, or one switchover, watched from the client's side and from the journal's until all is well again. */
+/**
+ * One fault of the primary, or one switchover, as the client and the journal see it until the cluster is healthy again.
+ */
 final class Act {
 
     private static final Duration LIMIT = Duration.ofSeconds(2 * DemoFiles.RTO_SECONDS + 60);
 
     private static final Duration POLL = Duration.ofMillis(25);
 
-    /** The rows are asked for less often than the journal: they only say when it is over. */
+    /** The instances are polled less often than the journal, since they only show the end. */
     private static final Duration LOOK = Duration.ofMillis(250);
 
     private final Fault fault;
@@ -46,18 +48,14 @@ final class Act {
         this.isHealed = fault != Fault.HOST;
     }
 
-    /** How much of the client's side has been told. */
+    /** How many of the client's interruptions have been printed. */
     private enum Told {
         NOTHING,
         LAST_WRITE,
         FIRST_WRITE
     }
 
-    /**
-     * Plays it.
-     *
-     * @throws InstallationFailure when the cluster does not get over it
-     */
+    /** @throws InstallationFailure if the cluster does not recover */
     static Outcome play(Fault fault, Stage stage) throws InterruptedException {
         var cluster = stage.api().cluster();
         return new Act(fault, stage, stage.leader(), cluster.sequence() + 1).run();
@@ -176,7 +174,7 @@ final class Act {
                 List.of());
     }
 
-    /** A dead host comes back once its cluster goes on without it. */
+    /** A crashed host is booted once the failover is complete. */
     private void heal() throws InterruptedException {
         if (!isHealed && isDecided && told == Told.FIRST_WRITE) {
             isHealed = true;

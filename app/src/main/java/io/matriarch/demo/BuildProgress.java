@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Tells what happens while the cluster is built: each event, and each change of what an instance is busy with. */
+/** Prints each event, and each change of an instance's task, while the cluster is built. */
 final class BuildProgress {
 
     private final Api api;
@@ -26,7 +26,7 @@ final class BuildProgress {
         this.narrator = narrator;
     }
 
-    /** Whether one leads, and all others stream from it and have been recorded to: only those are candidates. */
+    /** Whether there is a primary, and all standbys have joined it. Only joined ones are candidates. */
     boolean tellWhetherDone() {
         var page = api.events(nextSequence);
         nextSequence = page.next();
@@ -50,11 +50,11 @@ final class BuildProgress {
         }
     }
 
-    /** What it is busy with; a state without work passes by itself. */
+    /** The instance's running task, if any. */
     private static String news(RowBody row) {
         var note = row.note().orElse("");
         if (row.state().equals("connecting")) {
-            // The note says first that it is not attached yet, which is no news here.
+            // The note begins with "not attached", which is expected here.
             var step = note.indexOf("; ");
             return step < 0 ? "" : note.substring(step + 2);
         }

@@ -25,13 +25,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The demo from its first process to its last act. */
+/** Runs the demo. */
 final class Demo {
 
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(5);
     private static final Duration POLL = Duration.ofMillis(200);
 
-    /** Long enough for a few hundred rows, so that a lost one has company. */
+    /** Long enough for a few hundred rows. */
     private static final Duration WARM_UP = Duration.ofSeconds(2);
 
     private static final int CHANCES = 4;
@@ -79,7 +79,7 @@ final class Demo {
         return startClient(api, injection);
     }
 
-    /** Whether everything in the script went as promised. */
+    /** Whether every fault ended as promised. */
     boolean play(Script script, Stage stage) throws InterruptedException {
         var good = true;
         for (var fault : script.faults()) {
@@ -88,7 +88,7 @@ final class Demo {
         return good;
     }
 
-    /** A crash that hits a write on its way ends in a restart, not in a failover; then the crash is shown once more. */
+    /** A crash with a commit in flight ends in a restart instead of a failover, and is then repeated. */
     private boolean play(Fault fault, Stage stage) throws InterruptedException {
         for (var chance = 1; ; chance++) {
             time.rest(WARM_UP);
@@ -209,7 +209,7 @@ final class Demo {
         InstanceTable.lines(api.cluster().rows()).forEach(narrator::remark);
     }
 
-    /** Tells what the client notices of what people do, until the demo is interrupted. */
+    /** Prints the client's interruptions until the demo is stopped. */
     void watch(Stage stage) throws InterruptedException {
         var since = time.ticker().nanos();
         while (true) {

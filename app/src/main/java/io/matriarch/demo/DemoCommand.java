@@ -69,7 +69,7 @@ public final class DemoCommand implements Subcommand, Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    /** The faults as they are spelt on the command line. */
+    /** Lower case, as on the command line. */
     enum FaultOption {
         none(Script.NONE),
         postmaster(Script.POSTMASTER),
@@ -154,7 +154,7 @@ public final class DemoCommand implements Subcommand, Callable<Integer> {
         return FAILED;
     }
 
-    /** Ctrl-C, at any moment; or the demo's own end, when all is torn down already. */
+    /** Runs on Ctrl-C, and also after a normal end, when everything is stopped already. */
     private static void onInterrupt(Teardown teardown, Narrator narrator) {
         narrator.silenceOthers();
         if (!teardown.isDone()) {

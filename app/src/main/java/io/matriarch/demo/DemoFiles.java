@@ -48,7 +48,7 @@ final class DemoFiles {
     /**
      * The orchestrator's configuration, in HOCON.
      *
-     * @param javaHome a Java that the agents can run, or nothing: then they look for one
+     * @param javaHome a Java runtime for the agents; without one they search for it
      */
     static String configuration(Workplace workplace, Account account, Ports ports, Path tokenFile, String javaHome) {
         return """
@@ -85,7 +85,7 @@ final class DemoFiles {
                         javaHome.isEmpty() ? "" : "node.java-home = \"%s\"".formatted(javaHome));
     }
 
-    /** The one member there is. */
+    /** The only etcd member. */
     static Etcd.Member etcd(Ports ports) {
         return new Etcd.Member("etcd", "127.0.0.1", ports.etcdClient(), ports.etcdPeer(), List.of());
     }

@@ -1,11 +1,11 @@
 package io.matriarch.demo;
 
-/** What is done to the leader. */
+/** The fault that the demo injects into the primary. */
 enum Fault {
-    /** SIGKILL to the postmaster; the agent beside it lives. */
+    /** SIGKILL to the postmaster only. */
     POSTMASTER,
     /** SIGKILL to everything of the node at once: PostgreSQL, agent, sshd. */
     HOST,
-    /** No fault at all: the leader is asked to hand over. */
+    /** A planned switchover. */
     SWITCHOVER
 }

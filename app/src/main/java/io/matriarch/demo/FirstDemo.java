@@ -7,8 +7,8 @@ import java.net.ServerSocket;
 import java.util.Optional;
 
 /**
- * Held by one demo of this machine at a time, whoever runs it: only that one may take the usual ports. Two that looked for free
- * ports at the same time would find the same ones, as most are bound only many seconds later.
+ * A lock that one demo of this machine holds at a time, and that allows it the default ports. Two demos would otherwise
+ * find the same ports free, because most are bound many seconds later.
  */
 final class FirstDemo implements AutoCloseable {
 
@@ -20,7 +20,7 @@ final class FirstDemo implements AutoCloseable {
         this.claim = claim;
     }
 
-    /** Empty when another demo is the first. */
+    /** Empty if another demo holds the lock. */
     static Optional<FirstDemo> claim() {
         try {
             var socket = new ServerSocket();

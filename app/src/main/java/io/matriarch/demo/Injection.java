@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Does things to nodes, and undoes them. */
+/** Injects faults into nodes, and undoes them. */
 final class Injection {
 
     private final Workplace workplace;
@@ -42,13 +42,13 @@ final class Injection {
         }
     }
 
-    /** Everything of the node, the agent first, lest it sees PostgreSQL die. Returns how many processes those were. */
+    /** Kills all processes of the node and returns their number. The agent goes first, so that it cannot react. */
     int killHost(Host node) {
         var processes = NodeProcesses.in(workplace.node(node.instance()));
         processes.forEach(ProcessHandle::destroyForcibly);
         var ssh = Optional.ofNullable(servers.get(node)).map(Child::family).orElse(List.of());
         ssh.forEach(ProcessHandle::destroyForcibly);
-        // Born between the look and the blow.
+        // Processes that were started meanwhile.
         NodeProcesses.in(workplace.node(node.instance())).forEach(ProcessHandle::destroyForcibly);
         return processes.size() + ssh.size();
     }

@@ -2,7 +2,7 @@ package io.matriarch.demo;
 
 import java.time.Duration;
 
-/** A time without an acknowledged write: too long to be chance, or after it another server acknowledges. */
+/** A time without an acknowledged write that is unusually long, or ends on another server. */
 record Interruption(Acknowledgement before, Acknowledgement after) {
 
     Duration duration() {

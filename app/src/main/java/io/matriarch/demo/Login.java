@@ -9,8 +9,7 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * How the demo's client gets into the demo's database. The password is no secret: it guards numbers on loopback addresses, and
- * is printed so that people can look at them.
+ * The login of the demo's client. The password is printed on purpose: it protects only test rows on loopback addresses.
  *
  * @param port of PostgreSQL on every node
  */
@@ -20,7 +19,7 @@ record Login(int port) {
     static final String PASSWORD = "demo";
     static final String DATABASE = "demo";
 
-    /** A connection to one node; every wait on it is bounded by a second or two. */
+    /** A connection to one node, with timeouts of one or two seconds. */
     Connection connect(Host node) throws SQLException {
         return connect(node, 1, 2);
     }
@@ -45,7 +44,7 @@ record Login(int port) {
                 "jdbc:postgresql://%s:%d/%s".formatted(node.address(), port, DATABASE), properties);
     }
 
-    /** What to give psql, so that it finds the leader by itself. */
+    /** A connection string with which psql finds the primary. */
     String url(List<Host> nodes) {
         var hosts = nodes.stream().map(node -> node.address() + ":" + port).collect(Collectors.joining(","));
         return "postgresql://%s:%s@%s/%s?target_session_attrs=read-write".formatted(USER, PASSWORD, hosts, DATABASE);

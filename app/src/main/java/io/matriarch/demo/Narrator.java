@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Tells on the terminal what happens: numbered steps with the seconds since the start, remarks below them. */
+/** Prints numbered steps with the seconds since the start, and remarks below them. */
 final class Narrator {
 
     private static final String INDENT = " ".repeat(14);
@@ -49,7 +49,7 @@ final class Narrator {
         }
     }
 
-    /** From now on only the calling thread is heard: the others talk of what is being torn down. */
+    /** Mutes all other threads, which would report the shutdown as failures. */
     void silenceOthers() {
         onlyVoice.set(Thread.currentThread());
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a fault has cost.
+ * The outage and loss that a fault caused.
  *
  * @param outage without an acknowledged write, as the client saw it
  * @param acknowledged rows since the client began
@@ -16,7 +16,7 @@ import java.util.Locale;
  */
 record Outcome(Fault fault, Interruption outage, int acknowledged, int lost, VerificationBody verification) {
 
-    /** Counts, now that all is well again after a fault at {@code nanos}. */
+    /** Measures the fault at {@code nanos}, once the cluster is healthy again. */
     static Outcome of(Fault fault, long nanos, Stage stage) {
         var outage = stage.log()
                 .outageAfter(nanos)
@@ -38,7 +38,7 @@ record Outcome(Fault fault, Interruption outage, int acknowledged, int lost, Ver
         return missing.cardinality();
     }
 
-    /** Whether the old leader goes on, as nobody else had all that it had on its disk. */
+    /** Whether the old primary was restarted, because no standby had all its WAL. */
     boolean isRestartInPlace() {
         return !outage.isChangeOfLeader();
     }
@@ -51,7 +51,6 @@ record Outcome(Fault fault, Interruption outage, int acknowledged, int lost, Ver
         return outage.duration().compareTo(rto) <= 0;
     }
 
-    /** The figures, for people. */
     List<String> lines() {
         return List.of(
                 line(

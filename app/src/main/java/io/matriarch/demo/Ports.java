@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param etcdClient on 127.0.0.1
  * @param etcdPeer on 127.0.0.1
  * @param akka between orchestrators, on 127.0.0.1
- * @param around those of the programs around PostgreSQL, on each node
+ * @param around of the sidecars, on each node
  */
 record Ports(int postgres, int rest, int ssh, int http, int etcdClient, int etcdPeer, int akka, PortsAround around) {
 
@@ -30,7 +30,7 @@ record Ports(int postgres, int rest, int ssh, int http, int etcdClient, int etcd
     private static final int ANY = 0;
     private static final String LOCAL = "127.0.0.1";
 
-    /** The usual ones where they are free, and {@code mayTakeUsual}; others where not. */
+    /** The default ports if they are free and {@code mayTakeUsual}, otherwise others. */
     static Ports free(List<Host> nodes, boolean mayTakeUsual) {
         var addresses = nodes.stream().map(Host::address).toList();
         var local = List.of(LOCAL);
@@ -46,7 +46,7 @@ record Ports(int postgres, int rest, int ssh, int http, int etcdClient, int etcd
                 PortsAround.free(addresses, mayTakeUsual));
     }
 
-    /** What is not where one would look for it, and why; for people. */
+    /** A note for each port that is not the default. */
     List<String> surprises() {
         return Stream.of(
                         surprise("PostgreSQL", POSTGRES, postgres),
@@ -69,7 +69,10 @@ record Ports(int postgres, int rest, int ssh, int http, int etcdClient, int etcd
                 : List.of("default port %d is in use: using another for %s, port %d".formatted(usual, what, chosen));
     }
 
-    /** {@code wanted} when it is free on every address and not among {@code taken}, else one that is; it is taken then. */
+    /**
+     * Returns {@code wanted} if it is free on every address and not in {@code taken}, otherwise another port. Adds it
+     * to {@code taken}.
+     */
     static int take(int wanted, List<String> addresses, List<Integer> taken) {
         var port = wanted;
         while (port == ANY || taken.contains(port) || !FreePort.isFree(port, addresses)) {

@@ -8,16 +8,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Ports of the programs around PostgreSQL, on each node. All are moved together, so that one number tells where each is.
+ * The sidecars' ports on each node. All are shifted by the same offset.
  *
- * @param higher than the usual ones; 0 where these are free
+ * @param higher the offset from the default ports
  */
 record PortsAround(int higher) {
 
     private static final int STEP = 1_000;
     private static final int MOST_STEPS = 50;
 
-    /** Of a service: its name and port, and what else is usual for it. */
+    /** A service's name, port and default settings. */
     private record Service(String name, int port, String more) {}
 
     private static final List<Service> SERVICES = List.of(
@@ -44,7 +44,7 @@ record PortsAround(int higher) {
                 IntStream.of(POOLER, POOLER + 1, BALANCER_STATS, POSTGRES_METRICS, POOLER_METRICS, LOGS_METRICS));
     }
 
-    /** The usual ones where they are free, and {@code mayTakeUsual}; others where not. */
+    /** The default ports if they are free and {@code mayTakeUsual}, otherwise others. */
     static PortsAround free(List<String> addresses, boolean mayTakeUsual) {
         return IntStream.range(mayTakeUsual ? 0 : 1, MOST_STEPS)
                 .map(step -> step * STEP)
@@ -55,7 +55,7 @@ record PortsAround(int higher) {
                         () -> new InstallationFailure("no ports are free for the services on all of " + addresses));
     }
 
-    /** The lines of an inventory that say so, each indented by {@code indentation}; none where nothing is unusual. */
+    /** The inventory lines that declare them; none for the defaults. */
     String variables(String indentation) {
         if (higher == 0) {
             return "";

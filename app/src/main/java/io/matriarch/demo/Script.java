@@ -2,9 +2,9 @@ package io.matriarch.demo;
 
 import java.util.List;
 
-/** What the demo shows once the cluster is up, said by {@code --fault} or by leaving it out. */
+/** The faults that the demo shows, as chosen by {@code --fault}. */
 enum Script {
-    /** Without {@code --fault}: the fault that happens most, then planned work. */
+    /** Without {@code --fault}: the most common fault, then a switchover. */
     BOTH,
     NONE,
     POSTMASTER,

@@ -9,7 +9,7 @@ import io.matriarch.protocol.id.InstanceId;
 import java.util.List;
 import java.util.Optional;
 
-/** All that runs once the cluster is up, and who tells of it. */
+/** The running cluster, its client and the narrator. */
 record Stage(
         List<Host> nodes,
         Api api,
@@ -29,7 +29,6 @@ record Stage(
                 .findFirst();
     }
 
-    /** Who leads now. */
     Host leader() {
         return api.cluster()
                 .leader()
@@ -41,7 +40,7 @@ record Stage(
         return node(instance.value()).orElseThrow();
     }
 
-    /** Whether one leads and all others stream from it. */
+    /** Whether there is a primary and all standbys stream from it. */
     boolean isWell() {
         var rows = api.cluster().rows();
         return rows.size() == nodes.size() && isWell(rows);

@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * What happened around a fault, each line with the milliseconds since. The client and the journal are heard at different
- * speeds, so a line is held back for a moment and comes out in the order in which things happened.
+ * Prints the events around a fault, with the milliseconds since it. The client and the journal report with different
+ * delays, so lines are held back briefly and sorted.
  */
 final class Timeline {
 
@@ -26,12 +26,12 @@ final class Timeline {
         this.out = out;
     }
 
-    /** Something that happened {@code sinceFault} after it, told by {@code source}, with {@code details} below it. */
+    /** Adds a line from {@code source}, with {@code details} below it. */
     void add(Duration sinceFault, String source, String what, List<String> details) {
         held.add(new Entry(sinceFault, source, what, details));
     }
 
-    /** Prints what happened long enough before {@code sinceFault} for nothing earlier to come any more. */
+    /** Prints the lines that are so old that no earlier one can still arrive. */
     void printUntil(Duration sinceFault) {
         print(sinceFault.minus(HOLD));
     }

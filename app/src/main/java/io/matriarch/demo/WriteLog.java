@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** What the client was promised: every acknowledged row, and the times in which none was. Safe for several threads. */
+/** The client's acknowledged rows, and the interruptions between them. Thread-safe. */
 final class WriteLog {
 
     /** A garbage collection or a busy machine makes the client itself pause for less than this. */
@@ -46,7 +46,7 @@ final class WriteLog {
                 .toList();
     }
 
-    /** What a fault at {@code nanos} has cost: the change of leader after it, or else the longest pause. */
+    /** The outage of a fault at {@code nanos}: the change of primary after it, or else the longest pause. */
     Optional<Interruption> outageAfter(long nanos) {
         var all = interruptionsAfter(nanos);
         return all.stream()

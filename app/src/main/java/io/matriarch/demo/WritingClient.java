@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An independent client: writes a row every 10 ms to whoever accepts writes. It holds a connection to each node and asks each
- * itself, so what it measures is how long the system had no leader, not how long a driver took to find it.
+ * Writes a row every 10 ms to the node that accepts writes. It keeps a connection to every node, so it measures the
+ * time without a primary and not a driver's failover time.
  */
 final class WritingClient implements AutoCloseable {
 
@@ -34,7 +34,7 @@ final class WritingClient implements AutoCloseable {
         this.time = time;
     }
 
-    /** Makes the table on the leader and begins to write. */
+    /** Creates the table on the primary and starts to write. */
     void start(Host leader) {
         try (var connection = login.connectUnhurried(leader);
                 var statement = connection.createStatement()) {
@@ -69,8 +69,7 @@ final class WritingClient implements AutoCloseable {
             try (var connection = login.connect(node)) {
                 write(node, connection);
             } catch (SQLException notThereOrNoMore) {
-                // Whether the last write was committed nobody knows; it does not count. A new connection tells the
-                // rest.
+                // The last write's outcome is unknown, so it is not counted as acknowledged.
             } catch (InterruptedException interrupted) {
                 return;
             }
@@ -80,7 +79,7 @@ final class WritingClient implements AutoCloseable {
         }
     }
 
-    /** A standby is asked every time whether it leads now: an attempt to write would fill its log with refusals. */
+    /** Asks a standby whether it was promoted, because a failed write would fill its log. */
     private void write(Host node, Connection connection) throws SQLException, InterruptedException {
         try (var asking = connection.prepareStatement("select pg_is_in_recovery()");
                 var writing = connection.prepareStatement("insert into written (number, leader) values (?, ?)")) {

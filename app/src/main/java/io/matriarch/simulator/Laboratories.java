@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.Reporter;
 
-/** Puts the real laboratory together. */
+/** Assembles the simulator for the command line. */
 final class Laboratories {
 
     private static final String LOG_LEVEL = "matriarch.log.level";
@@ -51,7 +51,7 @@ final class Laboratories {
         return Stream.concat(Corpus.all().stream(), drills.stream()).toList();
     }
 
-    /** The regression of that name, or the drill. */
+    /** The regression plan or mutant scenario of that name. */
     static Optional<StoredPlan> plan(String name) {
         return plans().stream()
                 .filter(plan -> plan.name().filter(name::equals).isPresent())
@@ -59,17 +59,17 @@ final class Laboratories {
     }
 
     /**
-     * Before anybody asks for a logger: trials log as production does. Whoever sets the level has his way; otherwise not even the
-     * context is kept that Akka sets anew for each message.
+     * Must run before the first logger is created. Unless a log level is set, logging is off, and so is the MDC that
+     * Akka sets for each message.
      */
     private static void quieten() {
         if (System.getProperty(LOG_LEVEL) == null) {
             System.setProperty(LOG_LEVEL, "OFF");
             System.setProperty(LoggerFactory.PROVIDER_PROPERTY_KEY, LOGS_NOTHING);
-            // It would say on standard error which one it takes.
+            // SLF4J would otherwise name its provider on stderr.
             System.setProperty(Reporter.SLF4J_INTERNAL_VERBOSITY_KEY, "WARN");
         }
-        // Before there are several threads: SLF4J complains about a start-up that others have to wait for.
+        // Initializes SLF4J before other threads start; it warns if they have to wait for it.
         LoggerFactory.getILoggerFactory();
     }
 

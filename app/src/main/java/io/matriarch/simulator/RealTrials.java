@@ -5,7 +5,7 @@ import io.matriarch.simulator.trial.Trial;
 import io.matriarch.simulator.trial.TrialRunner;
 import java.util.function.Supplier;
 
-/** Makes what runs trials, one for each thread. Public and without arguments, because mutants load it anew. */
+/** Creates a trial runner for each thread. Public and without arguments, because each mutant loads it again. */
 public final class RealTrials implements Supplier<TrialRunner> {
 
     @Override

@@ -51,7 +51,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The simulator on the command line: reads what is wanted, refuses what makes no sense, and hands over to {@code run}. */
+/** {@code matriarch simulate}: validates the options and starts the run. */
 @Command(
         name = "simulate",
         description = {
@@ -225,12 +225,11 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private CommandSpec spec;
 
-    /** For the command line. */
     public SimulateCommand() {
         this(Laboratories::real);
     }
 
-    /** With a laboratory of one's own, which is made when trials are to be run. */
+    /** The laboratory is created only when trials are to run. */
     SimulateCommand(Supplier<Laboratory> laboratory) {
         this.laboratory = laboratory;
     }
@@ -323,12 +322,12 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
                     Stream.ofNullable(postgresql).toList(),
                     "json".equals(output));
         }
-        // A profile none of whose faults can be done is refused before anything is built.
+        // Refuses a profile none of whose faults can be injected, before anything is built.
         parsed("--profile", setup.profile().name(), _ -> Feasibility.possible(setup.profile()));
         return run.run(seeds == null ? USUAL_LIVE_SEEDS : seeds());
     }
 
-    /** What makes no sense together. */
+    /** Refuses options that contradict each other. */
     private void check() {
         var modes = Stream.of(
                         replay == null ? "" : "--replay",

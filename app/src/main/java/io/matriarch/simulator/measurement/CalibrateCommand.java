@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures and writes a calibration. {@code scripts/calibrate} starts what it needs, and it. */
+/** Measures and writes a calibration. {@code scripts/calibrate} runs it. */
 @Command(
         name = "calibrate",
         hidden = true,

@@ -75,9 +75,9 @@ public final class AuditChain {
     }
 
     /**
-     * Takes {@code line}, without its line feed, as the next record.
+     * Appends {@code line}, which has no line feed.
      *
-     * @return why it is not that; the chain is then unchanged
+     * @return why it is not the next record; the chain is then unchanged
      */
     Optional<String> follow(byte[] line) {
         var hashed = line.length - HASH_FIELD_BYTES;
@@ -118,7 +118,7 @@ public final class AuditChain {
         return utf8(field("hash", hash) + "}");
     }
 
-    /** Anything else in the database must not be able to pass for other fields or lines. */
+    /** No value in the database may inject fields or lines. */
     private static boolean isOneLineOfJson(byte[] payload) {
         try {
             return IntStream.range(0, payload.length).noneMatch(i -> payload[i] >= 0 && payload[i] < ' ')

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 
-/** The journal as it is read in an audit. Calls block and read the database; not for actors. */
+/** Reads the journal without Akka. Calls block, so actors must not make them. */
 public interface EventLog {
 
     /** Every cluster that ever had an event, removed ones included. */

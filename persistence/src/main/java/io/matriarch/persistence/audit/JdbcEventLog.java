@@ -23,13 +23,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 
-/** The log as it lies in the tables of akka-persistence-jdbc, read without Akka. Every method may throw {@link JournalException}. */
+/** Reads the tables of akka-persistence-jdbc. Every method may throw {@link JournalException}. */
 public final class JdbcEventLog implements EventLog {
 
     /** Events that are held in memory at once while states are folded. */
     private static final int PAGE = 500;
 
-    /** Each name takes one look into the primary key; DISTINCT would read every event. */
+    /** One index lookup for each name; DISTINCT would read every event. */
     private static final String IDS_IN_POSTGRESQL = """
             WITH RECURSIVE ids (id) AS (
                 SELECT min("persistence_id") FROM "event_journal"
@@ -62,7 +62,7 @@ public final class JdbcEventLog implements EventLog {
     private final Transactions transactions;
     private final JournalCodec codec = new JournalCodec();
 
-    /** A log in the database that the journal has opened: one process can open a file once only. */
+    /** Shares the journal's database, because a process can open an H2 file only once. */
     public JdbcEventLog(DataSource database) {
         transactions = new Transactions(database);
     }

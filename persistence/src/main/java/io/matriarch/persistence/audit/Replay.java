@@ -8,7 +8,10 @@ import io.matriarch.protocol.id.ClusterName;
 import java.time.Instant;
 import java.util.Iterator;
 
-/** States from events alone: the fold that the actor uses too. Like the actor, it passes over a gap that an earlier version has written. */
+/**
+ * Computes states from events, with the same fold as the actor. Like the actor, it skips gaps that an earlier release
+ * has left.
+ */
 public final class Replay {
 
     private Replay() {}

@@ -16,7 +16,7 @@ public final class ReplayIndex {
 
     private static final int USUAL_STRIDE = 1_000;
 
-    /** Beyond so many states, those of the other clusters are forgotten. */
+    /** Above this number of cached states, those of other clusters are evicted. */
     private static final int MOST_STATES = 2_000;
 
     private final EventLog log;

@@ -8,13 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Whether the state that an actor lives by is the one that its events tell. */
+/** Whether an actor's live state equals the replay of its events. */
 public sealed interface Verification {
 
-    /** They are equal. */
     record Holds(long sequence) implements Verification {}
 
-    /** They are not: the actor or the journal is wrong, and nothing it decides can be trusted. */
+    /** The actor or the journal is wrong, so the actor's decisions cannot be trusted. */
     record Differs(long sequence, List<Difference> differences) implements Verification {
         public Differs {
             differences = List.copyOf(differences);
@@ -30,7 +29,6 @@ public sealed interface Verification {
      */
     record Difference(String path, String live, String replayed) {}
 
-    /** Compares a live state with a replayed one. */
     static Verification of(StateAt live, StateAt replayed) {
         var differences = new ArrayList<Difference>();
         if (live.sequence() != replayed.sequence()) {

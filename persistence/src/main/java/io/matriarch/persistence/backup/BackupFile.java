@@ -12,7 +12,7 @@ import java.util.SortedMap;
 /** A backup on disk. Every method may throw {@link JournalException}, whose message names the file. */
 public record BackupFile(Path path) {
 
-    /** Whatever writes a backup: a database, or a response from an orchestrator. */
+    /** The source of a backup: a database, or an orchestrator's response. */
     public interface Source {
         void writeTo(OutputStream out) throws IOException;
     }

@@ -1,6 +1,6 @@
 package io.matriarch.persistence.backup;
 
-/** Hears how far a copy has come. Called for every row, so it has to be cheap. */
+/** Receives the progress of a copy. Called for every row, so it must be cheap. */
 public interface Progress {
 
     Progress NONE = (_, _, _) -> {};

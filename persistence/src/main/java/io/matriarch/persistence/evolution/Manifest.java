@@ -4,11 +4,10 @@ import io.matriarch.protocol.Require;
 import java.util.regex.Pattern;
 
 /**
- * The name under which a fact lies in the journal, such as {@code failover-started.v1}. Ours, not a class name: classes may be
- * renamed and moved, this never changes.
+ * The stored name of an event or snapshot, such as {@code failover-started.v1}. Unlike a class name, it never changes.
  *
  * @param name lower-case words with hyphens
- * @param version 1 or more; the next whenever the JSON changes in a way that this version's reader could not cope with
+ * @param version from 1; raised whenever the JSON changes so that the previous reader would fail
  */
 public record Manifest(String name, int version) {
 

@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The way from every manifest ever shipped to a current one, step by step.
+ * The chain of upcasters from every released manifest to a current one.
  *
- * <p>To change an event: give its type the next version among the current manifests, keep its golden file under the old name,
- * and add one {@link Upcaster} to {@link #SHIPPED}. Added fields that are {@code Optional} need no new version: a reader takes
- * what is missing for absent and overlooks what it does not know.
+ * <p>To change an event, raise its version in the current manifests, keep the old golden file, and add an {@link
+ * Upcaster} to {@link #SHIPPED}. A new {@code Optional} field needs no new version: readers treat missing fields as
+ * absent and ignore unknown ones.
  */
 public final class SchemaEvolution {
 
-    /** Every step this product has taken since its first release. Only ever appended to. */
+    /** All released upcasters. Only append to it. */
     public static final List<Upcaster> SHIPPED = List.of(
             Upcaster.from(new Manifest("cluster-state", 6), json -> json),
             Upcaster.from(new Manifest("cluster-state", 7), json -> json),
@@ -29,8 +29,8 @@ public final class SchemaEvolution {
     private final Map<Manifest, Upcaster> steps = new LinkedHashMap<>();
 
     /**
-     * @throws IllegalArgumentException when two steps start from one manifest, a current one is left, or a way does not end at a
-     *     current manifest
+     * @throws IllegalArgumentException if two upcasters start from one manifest, one starts from a current manifest, or
+     *     a chain ends at none
      */
     public SchemaEvolution(Collection<Manifest> current, List<Upcaster> upcasters) {
         this.current = new LinkedHashSet<>(current);
@@ -44,7 +44,7 @@ public final class SchemaEvolution {
         steps.keySet().forEach(this::requireWay);
     }
 
-    /** The current form of {@code json}, which was written under {@code written}; empty when no way leads there. */
+    /** Upcasts {@code json} from {@code written}; empty if no chain starts there. */
     public Optional<Versioned> toCurrent(Manifest written, ObjectNode json) {
         var manifest = written;
         var tree = json;
@@ -57,7 +57,7 @@ public final class SchemaEvolution {
 
     private void requireWay(Manifest start) {
         var manifest = start;
-        // A way without a circle takes each step at most once.
+        // A chain without a cycle uses each upcaster at most once.
         for (var taken = 0; taken <= steps.size(); taken++) {
             var step = steps.get(manifest);
             if (step == null) {
@@ -73,6 +73,6 @@ public final class SchemaEvolution {
         throw new IllegalArgumentException("the upcaster chain from %s is circular".formatted(start));
     }
 
-    /** JSON and what it means. */
+    /** JSON with its manifest. */
     public record Versioned(Manifest manifest, ObjectNode json) {}
 }

@@ -5,10 +5,10 @@ import io.matriarch.protocol.Require;
 import java.util.function.UnaryOperator;
 
 /**
- * One step from what an older version wrote towards what this one reads.
+ * Converts stored JSON from one manifest to the next.
  *
  * @param from the manifest that it takes
- * @param to the manifest that it makes; of another name when the fact was renamed
+ * @param to the manifest of the result; its name differs if the event was renamed
  * @param change pure; gets a copy that it may change
  */
 public record Upcaster(Manifest from, Manifest to, UnaryOperator<ObjectNode> change) {

@@ -8,17 +8,17 @@ import java.time.Duration;
 import java.util.Optional;
 import org.h2.api.ErrorCode;
 
-/** Opens the one pool of connections that journal, snapshots, queries, audit and secrets share. */
+/** Opens the connection pool that the journal, snapshots, queries, audit and secrets share. */
 final class ConnectionPool {
 
-    /** Beside the journal's own: audit, secrets, migration. */
+    /** Extra connections for audit, secrets and migration. */
     private static final int OTHER_CONNECTIONS = 4;
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * Every commit in the file before it is acknowledged; in one process, which closes the file itself; and waiting instead of
-     * failing when two of our own threads want the same row.
+     * H2 writes each commit before it acknowledges it, leaves closing the file to us, and waits for a locked row
+     * instead of failing.
      */
     private static final String H2_SETTINGS =
             ";WRITE_DELAY=0;AUTO_SERVER=FALSE;DB_CLOSE_ON_EXIT=FALSE;FILE_LOCK=FS;LOCK_TIMEOUT=10000;TRACE_LEVEL_FILE=0";
@@ -33,7 +33,7 @@ final class ConnectionPool {
     private ConnectionPool() {}
 
     /**
-     * The pool, with one connection made.
+     * Opens the pool and its first connection.
      *
      * @throws JournalException when that fails, with the reason
      */

@@ -7,7 +7,7 @@ enum DatabaseKind {
     /** A server, shared by any number of orchestrators. */
     POSTGRESQL;
 
-    /** Where the steps of its schema lie on the class path. */
+    /** The class path location of its schema migrations. */
     String schemaLocation() {
         return switch (this) {
             case H2 -> "classpath:io/matriarch/persistence/schema/h2";
@@ -15,10 +15,7 @@ enum DatabaseKind {
         };
     }
 
-    /**
-     * How many journal calls run at once. A file is written by one thread at a time anyway; more than that only lets recoveries
-     * read beside it.
-     */
+    /** Concurrent journal calls. H2 has one writer at a time; more threads only let recoveries read beside it. */
     int journalConnections() {
         return switch (this) {
             case H2 -> 4;

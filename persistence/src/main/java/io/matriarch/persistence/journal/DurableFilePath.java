@@ -20,7 +20,7 @@ public final class DurableFilePath extends FilePathWrapper {
 
     static final String SCHEME = "durable";
 
-    /** Makes the scheme known to H2; again is no harm. */
+    /** Registers the scheme with H2. Idempotent. */
     static void register() {
         FilePath.register(new DurableFilePath());
     }

@@ -11,14 +11,14 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads it from the primary key of akka-persistence-jdbc's table: one look into an index. */
+/** Reads the head with one lookup in the primary key of akka-persistence-jdbc's table. */
 public final class JdbcJournalHead implements JournalHead {
 
     private static final Logger log = LoggerFactory.getLogger(JdbcJournalHead.class);
 
     private static final long TURN_TIMEOUT_SECONDS = 5;
 
-    /** Every cluster asks. One at a time, so that the writes of events do not wait for a connection behind them. */
+    /** One query at a time, so that the clusters' queries leave connections for writes. */
     private final Semaphore turn = new Semaphore(1, true);
 
     private final Transactions transactions;

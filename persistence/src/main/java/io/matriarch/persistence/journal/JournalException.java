@@ -3,7 +3,7 @@ package io.matriarch.persistence.journal;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 
-/** The journal's database cannot be used, and why, in a sentence for the operator. Never carries a password. */
+/** The journal's database cannot be used. The message is for the operator, and never contains a password. */
 public final class JournalException extends RuntimeException {
 
     /** SQLSTATE: connection exception, operator intervention, read-only transaction, idle-in-transaction timeout. */

@@ -3,7 +3,9 @@ package io.matriarch.persistence.journal;
 import akka.actor.setup.Setup;
 import akka.persistence.jdbc.db.SlickDatabase;
 
-/** Hands the open database to the plugin of an actor system: beside its configuration, which is printed and has no secrets. */
+/**
+ * Passes the open database to Akka's plugin, apart from the configuration, which is printed and must hold no secret.
+ */
 final class JournalSetup extends Setup {
 
     private final SlickDatabase database;

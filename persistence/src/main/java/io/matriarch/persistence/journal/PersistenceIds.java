@@ -3,7 +3,7 @@ package io.matriarch.persistence.journal;
 import io.matriarch.protocol.Require;
 import io.matriarch.protocol.id.ClusterName;
 
-/** Under which persistence ids actors write: {@code cluster|pg-test}, the form that Akka's sharding gives them too. */
+/** Persistence ids, such as {@code cluster|pg-test}, in the form that Akka's sharding uses. */
 public final class PersistenceIds {
 
     /** The entity type of cluster actors. */
@@ -25,7 +25,7 @@ public final class PersistenceIds {
     /**
      * The cluster whose actor writes under {@code persistenceId}.
      *
-     * @throws IllegalArgumentException when it is no cluster's
+     * @throws IllegalArgumentException if it is not a cluster's
      */
     public static ClusterName cluster(String persistenceId) {
         Require.that(

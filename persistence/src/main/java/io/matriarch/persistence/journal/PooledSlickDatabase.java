@@ -10,7 +10,7 @@ import slick.jdbc.JdbcProfile;
 import slick.jdbc.PostgresProfile$;
 import slick.util.AsyncExecutor$;
 
-/** Slick, which the plugin talks to databases through, on our pool. */
+/** The plugin's Slick database, on the shared pool. */
 final class PooledSlickDatabase implements SlickDatabase {
 
     private static final int QUEUE = 10_000;
@@ -38,7 +38,7 @@ final class PooledSlickDatabase implements SlickDatabase {
         return profile;
     }
 
-    /** The plugin may not close what others use as well. */
+    /** The pool is shared, so the plugin must not close it. */
     @Override
     public boolean allowShutdown() {
         return false;

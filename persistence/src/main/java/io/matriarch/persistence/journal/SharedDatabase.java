@@ -5,7 +5,7 @@ import akka.persistence.jdbc.db.SlickDatabase;
 import akka.persistence.jdbc.db.SlickDatabaseProvider;
 import com.typesafe.config.Config;
 
-/** What the plugin asks for its database; {@code matriarch-journal.conf} names this class. */
+/** Provides the plugin's database; {@code matriarch-journal.conf} names this class. */
 public final class SharedDatabase implements SlickDatabaseProvider {
 
     private final SlickDatabase database;

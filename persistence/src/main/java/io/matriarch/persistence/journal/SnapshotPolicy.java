@@ -1,8 +1,8 @@
 package io.matriarch.persistence.journal;
 
 /**
- * How often a cluster's state is kept beside its events, so that recovery and a replay stay short. Events are never deleted: a snapshot that
- * cannot be read is skipped, and the audit wants every one of them.
+ * How often a snapshot is written, which keeps recovery and replay short. Events are never deleted: the audit needs
+ * them all, and an unreadable snapshot is skipped.
  */
 public final class SnapshotPolicy {
 

@@ -7,7 +7,7 @@ import javax.sql.DataSource;
 /** Plain JDBC on the journal's database: one connection and one transaction for each piece of work. */
 public final class Transactions {
 
-    /** What SQL says when a row of that key is there already. */
+    /** The SQLSTATE of a unique violation. */
     private static final String UNIQUE_VIOLATION = "23505";
 
     private final DataSource database;
@@ -19,8 +19,8 @@ public final class Transactions {
     /**
      * Does {@code work} in a transaction and commits it; rolls it back when {@code work} throws.
      *
-     * @param what the work for people, to follow "cannot"
-     * @throws JournalException when the database does not play along
+     * @param what completes the message "cannot ..."
+     * @throws JournalException on any SQL error
      */
     public <T> T run(String what, Work<T> work) {
         try (var connection = database.getConnection()) {
@@ -59,7 +59,6 @@ public final class Transactions {
         });
     }
 
-    /** Whether {@code failed} means that a row of that key is there already. */
     public static boolean isUniqueViolation(SQLException failed) {
         return UNIQUE_VIOLATION.equals(failed.getSQLState());
     }

@@ -88,28 +88,28 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 
-/** By what events can be found across all clusters. Stored with them for ever: add tags, never change one. */
+/** Tags for finding events across clusters. They are stored, so add tags and never change one. */
 public final class EventTags {
 
     /** Every event of every cluster. */
     public static final String CLUSTER_EVENT = "cluster-event";
 
-    /** What belongs to the making of a first leader. */
+    /** The bootstrap of the first primary. */
     public static final String BOOTSTRAP = "bootstrap";
 
-    /** From a suspicion to its end: what was done, or why nothing. */
+    /** Failovers, from the suspicion to the result or refusal. */
     public static final String FAILOVER = "failover";
 
-    /** Planned changes of leader. */
+    /** Switchovers. */
     public static final String SWITCHOVER = "switchover";
 
-    /** Instances that come and go. */
+    /** Added and removed instances. */
     public static final String MEMBERSHIP = "membership";
 
-    /** Work on single instances. */
+    /** Tasks of single instances. */
     public static final String TASK = "task";
 
-    /** What people declared or ordered for a cluster as a whole. */
+    /** Declarations and commands for a whole cluster. */
     public static final String ADMINISTRATION = "administration";
 
     private EventTags() {}

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import scala.jdk.javaapi.FutureConverters;
 
-/** The feed from the journal of an actor system, whoever of several orchestrators writes it. Polls four times a second. */
+/** Polls the journal four times a second, so it sees the events of every orchestrator. */
 public final class JournalEventFeed implements EventFeed {
 
     /** For each page of a query H2 reads and sorts all events up to the query's end, so that end has to be near. */

@@ -34,7 +34,7 @@ public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
     private static final String UPDATE = "UPDATE \"matriarch_secret\" SET \"secret_value\" = ?, \"revision\" = ?"
             + " WHERE \"cluster_name\" = ? AND \"secret_name\" = ?";
 
-    /** Where it says until when all was forgotten; no secret. */
+    /** The row that records up to which event a cluster's secrets were deleted. It holds no secret. */
     private static final String FORGOTTEN = "forgotten";
 
     private static final String DELETE =
@@ -60,7 +60,7 @@ public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
         this.random = random;
     }
 
-    /** Of two that create it at once one wins, and both get the winner's. */
+    /** Of two concurrent creations one wins, and both return its value. */
     @Override
     public Secret getOrCreate(ClusterName cluster, String name) {
         return getOrInsert(cluster.value(), name, this::generate);
@@ -141,7 +141,7 @@ public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
         });
     }
 
-    /** Whoever is second finds the new mark, or waits for the first to set it. */
+    /** A concurrent transaction finds the new mark, or waits for it. */
     @Override
     public void forget(ClusterName cluster, long sequence) {
         insertUnlessThere(cluster.value(), FORGOTTEN, new Secret("0"));
@@ -179,7 +179,7 @@ public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
         }
     }
 
-    /** Whether it was not there, and is now. */
+    /** Returns whether the row was inserted. */
     private boolean insertUnlessThere(String cluster, String name, Secret secret) {
         return transactions.run("write secret " + name, connection -> {
             if (find(connection, SELECT, cluster, name).isPresent()) {
@@ -194,7 +194,7 @@ public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
                 if (!Transactions.isUniqueViolation(failed)) {
                     throw failed;
                 }
-                // Somebody else was faster. PostgreSQL lets nothing more happen in this transaction.
+                // Another session inserted it first. PostgreSQL has aborted this transaction.
                 connection.rollback();
                 return false;
             }

@@ -4,10 +4,10 @@ import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;
 
-/** Under which names a cluster's declared secrets are kept: who writes them is not who reads them. */
+/** The names under which a cluster's declared secrets are stored, shared by their writers and readers. */
 public final class SecretNames {
 
-    /** What belongs to the access key of the bucket with its backups. */
+    /** The secret key of the backup bucket. */
     public static final String BACKUP_ACCESS = "backup/access";
 
     /** The passphrase of its encrypted backups. */
@@ -36,7 +36,7 @@ public final class SecretNames {
         return "role/" + role.value();
     }
 
-    /** The SQL that a database begins with. */
+    /** A database's baseline SQL. */
     public static String baseline(DatabaseName database) {
         return "baseline/" + database.value();
     }

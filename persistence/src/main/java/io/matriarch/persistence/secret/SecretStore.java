@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /** Passwords of clusters, with a revision that counts their changes. Calls block; not for actors. */
 public interface SecretStore {
 
-    /** The secret of that name, made from 192 random bits when there is none: for roles of our own. */
+    /** Returns the secret of that name, and generates one of 192 random bits if there is none. */
     Secret getOrCreate(ClusterName cluster, String name);
 
     Optional<Secret> get(ClusterName cluster, String name);
@@ -19,9 +19,10 @@ public interface SecretStore {
     int put(ClusterName cluster, String name, Secret secret);
 
     /**
-     * Forgets all secrets of a cluster that is gone. Done again, also by others, it leaves what a new cluster of that name has got since.
+     * Deletes all secrets of a removed cluster. Repeating it, on any orchestrator, keeps those of a new cluster with
+     * that name.
      *
-     * @param sequence of the last event of the one that is gone
+     * @param sequence of the removed cluster's last event
      */
     void forget(ClusterName cluster, long sequence);
 

@@ -7,8 +7,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 
 /**
- * Events and states as people and programs outside get them: the journal's own JSON, and for an event a field {@code type} with
- * the name of its manifest in front.
+ * The JSON of events and states in the API: that of the journal, with an event's manifest name first as {@code type}.
  */
 public final class EventJson {
 

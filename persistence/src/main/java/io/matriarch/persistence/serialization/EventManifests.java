@@ -93,7 +93,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Which event lies under which manifest in the journal. A name that was ever shipped is never given to anything else. */
+/** The manifest of each event. A released name is never reused. */
 public final class EventManifests {
 
     private static final EventManifests CURRENT = new EventManifests();

@@ -20,8 +20,8 @@ import java.util.function.BiFunction;
 public final class JournalCodec {
 
     /**
-     * The manifest of a snapshot. Its version goes up whenever {@link ClusterState}, or what an event does to it, changes: then
-     * a recovery skips older snapshots, which costs a replay, and no live state is ever made of half of an old one.
+     * The manifest of a snapshot. Raise its version whenever {@link ClusterState} or an event's effect on it changes. A
+     * recovery then skips older snapshots and replays the events.
      */
     public static final Manifest SNAPSHOT = new Manifest("cluster-state", 9);
 

@@ -7,12 +7,12 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 
-/** The JSON of the journal. What is set here decides the bytes of events: golden files hold it still. */
+/** The journal's JSON settings. They decide the bytes of events, which golden files pin. */
 final class JournalJson {
 
     /**
-     * One value has one form: properties in alphabetical order whatever the order in the source, times in ISO 8601. On reading,
-     * an unknown property is overlooked and an absent Optional is empty; anything else that is absent or null is an error.
+     * The form is canonical: properties in alphabetical order, times in ISO 8601. A reader ignores unknown properties
+     * and takes a missing Optional as empty; any other missing or null value is an error.
      */
     static final JsonMapper MAPPER = JsonMapper.builder()
             .addModules(new Jdk8Module(), new JavaTimeModule())

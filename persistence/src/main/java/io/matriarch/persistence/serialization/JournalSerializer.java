@@ -8,7 +8,7 @@ import java.io.NotSerializableException;
 /** What Akka calls to write events and snapshots; {@code reference.conf} binds it. */
 public final class JournalSerializer extends SerializerWithStringManifest {
 
-    /** Stands beside every row of the journal and never changes. */
+    /** Stored in every row of the journal, so it never changes. */
     public static final int IDENTIFIER = 740_001;
 
     private final JournalCodec codec = new JournalCodec();

@@ -53,7 +53,7 @@ public final class RestoreCommand extends OperationCommand {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private Target target;
 
-    /** One of them. */
+    /** Exactly one recovery target. */
     static final class Target {
         @Option(
                 names = "--time",

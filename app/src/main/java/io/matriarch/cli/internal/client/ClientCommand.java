@@ -4,7 +4,7 @@ import io.matriarch.cli.internal.shell.Shell;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Option;
 
-/** What all commands that ask the server have in common. */
+/** The base of all commands that call the server. */
 public abstract class ClientCommand implements Callable<Integer> {
 
     @Option(
@@ -33,6 +33,6 @@ public abstract class ClientCommand implements Callable<Integer> {
         return ServerClient.of(shell);
     }
 
-    /** Carries it out and says what to exit with. */
+    /** Returns the exit code. */
     public abstract int run(ServerClient server);
 }

@@ -3,7 +3,7 @@ package io.matriarch.cli.internal.client;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 
-/** Where things are on the server; names that were checked need no escapes. */
+/** Paths of the HTTP API. Validated names need no escaping. */
 public final class Paths {
 
     public static final String CLUSTERS = "/v1/clusters";

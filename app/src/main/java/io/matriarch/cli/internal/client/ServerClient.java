@@ -25,9 +25,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The server as a command sees it. Whatever goes wrong comes out as a {@link CliFailure}, in words and an exit code.
+ * The HTTP client of the command line. Every error is thrown as a {@link CliFailure} with a message and an exit code.
  *
- * <p>By the oldest client that Java has: the newer one takes a third of a second to come up, for what a command does once.
+ * <p>It uses {@link HttpURLConnection}, because {@code HttpClient} takes a third of a second to start.
  */
 public final class ServerClient {
 
@@ -75,7 +75,7 @@ public final class ServerClient {
                 return base;
             }
         } catch (IllegalArgumentException malformed) {
-            // The sentence below is for both.
+            // Reported below, like any other invalid URL.
         }
         throw CliFailure.usage("%s='%s' is not a valid URL; expected e.g. %s".formatted(URL, url, DEFAULT_URL));
     }
@@ -138,7 +138,7 @@ public final class ServerClient {
         return send(base -> connection(base, "GET", path), NOTHING, Answer::body);
     }
 
-    /** @param body closed by whoever reads it to its end */
+    /** @param body the reader closes it */
     private record Answer(int status, InputStream body) {
         byte[] all() throws IOException {
             try (var whole = body) {
@@ -287,7 +287,7 @@ public final class ServerClient {
 
     private static CliFailure failure(int status, byte[] body) {
         if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
-            // Java keeps what this answer says to itself, where a body was sent that it cannot send again.
+            // After a streamed request body, Java may not expose the body of a 401.
             var why = problem(body)
                     .filter(problem -> !problem.code().equals("unauthorized"))
                     .map(problem -> " (" + problem.detail() + ")")
@@ -304,7 +304,7 @@ public final class ServerClient {
                                 .formatted(status)));
     }
 
-    /** Empty when another program than ours answers. */
+    /** Empty if the response is not Matriarch's. */
     private static Optional<Problem> problem(byte[] body) {
         try {
             return JSON.readTree(body).hasNonNull("code")

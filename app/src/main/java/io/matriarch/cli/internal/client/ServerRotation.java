@@ -26,7 +26,7 @@ final class ServerRotation {
     private static final Duration BETWEEN_PROBES = Duration.ofSeconds(1);
     private static final Duration PROBE = Duration.ofSeconds(2);
 
-    /** What one orchestrator made of a request. */
+    /** The result of a request to one orchestrator. */
     sealed interface Attempt<T> {
         record Responded<T>(T value) implements Attempt<T> {}
 

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Whom the CLI trusts over HTTPS.
+ * The certificates that the command line trusts.
  *
  * @param own absent for the JVM's default trust store
  */
@@ -43,7 +43,7 @@ record ServerTrust(Optional<SSLSocketFactory> own) {
         }
     }
 
-    /** What to tell of a connection that failed in its TLS handshake; empty for any other failure. */
+    /** The message for a failed TLS handshake; empty for any other failure. */
     static Optional<String> refusal(URI server, IOException failure) {
         if (failure.getCause() instanceof CertificateException untrusted) {
             return Optional.of(

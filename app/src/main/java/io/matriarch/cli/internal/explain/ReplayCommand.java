@@ -54,7 +54,7 @@ public final class ReplayCommand extends ClientCommand {
     @Option(names = "--output", paramLabel = "text|json", description = "Output format (default: ${DEFAULT-VALUE}).")
     private Output output = Output.text;
 
-    /** The forms of the answer, as they are spelt on the command line. */
+    /** Lower case, as on the command line. */
     enum Output {
         text,
         json

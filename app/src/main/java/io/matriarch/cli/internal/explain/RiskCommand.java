@@ -69,7 +69,7 @@ public final class RiskCommand extends ClientCommand {
     private static List<String> fleet(Risk[] risks) {
         var table = new Table("CLUSTER", "RISK", "PRIMARY", "SUCCESSOR", "OUTAGE", "LOSS", "FINDINGS");
         Stream.of(risks)
-                .sorted(Comparator.comparing(risk -> WORST_FIRST.indexOf(risk.level())))
+                .sorted(Comparator.comparingInt(risk -> WORST_FIRST.indexOf(risk.level())))
                 .forEach(risk -> table.add(
                         risk.cluster(),
                         risk.level(),

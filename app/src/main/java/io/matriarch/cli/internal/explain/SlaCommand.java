@@ -121,7 +121,7 @@ public final class SlaCommand extends ClientCommand {
             lines.add("");
             lines.addAll(table.lines());
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     private static String verdict(boolean met) {

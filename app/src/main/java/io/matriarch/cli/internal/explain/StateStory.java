@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** A state as people read it. */
+/** A cluster's state as text. */
 final class StateStory {
 
     private StateStory() {}

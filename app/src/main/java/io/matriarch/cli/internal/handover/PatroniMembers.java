@@ -31,7 +31,7 @@ public final class PatroniMembers {
     private final Consumer<String> notes;
     private boolean verifies = true;
 
-    /** @param notes hears of a certificate that cannot be verified */
+    /** @param notes receives a warning about a certificate that cannot be verified */
     public PatroniMembers(String url, Consumer<String> notes) {
         this.cluster = clusterOf(url);
         this.notes = notes;
@@ -107,7 +107,7 @@ public final class PatroniMembers {
                                 given.getScheme(), given.getHost(), given.getPort() < 0 ? "" : ":" + given.getPort()));
             }
         } catch (IllegalArgumentException malformed) {
-            // The sentence below is for both.
+            // Reported below, like any other invalid URL.
         }
         throw CliFailure.usage("--patroni is not a valid URL; expected e.g. http://10.10.10.11:8008");
     }

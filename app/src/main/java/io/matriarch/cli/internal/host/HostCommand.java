@@ -29,7 +29,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code matriarch host}. */
 @Command(
         name = "host",
         description = "List, drain, patch and replace hosts.",

@@ -167,7 +167,10 @@ public final class ApplyCommand extends PlannedCommand {
         }
     }
 
-    /** What was changed by hand is as declared again when nobody finds it any more. What cannot be repaired the progress has told. */
+    /**
+     * Drift counts as repaired when no agent reports it any more. The progress lines have named what cannot be
+     * repaired.
+     */
     private void awaitRepairs(ServerClient server, ApplyRequest question, ApplyBody plan) {
         var until = shell().deadline(REPAIR);
         var left = plan.repairs();

@@ -24,8 +24,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Watches clusters until each instance of theirs is well: one line whenever an instance has come further, or for a large inventory one line for
- * all of them.
+ * Waits until all instances are healthy. Prints a line whenever an instance advances, or one count for a large
+ * inventory.
  */
 final class BuildProgress {
 
@@ -41,10 +41,10 @@ final class BuildProgress {
 
     private static final int MOST_NAMED = 30;
 
-    /** A copy reports its progress all the time; people need not see all of it. */
+    /** A clone reports progress continuously; not every report is printed. */
     private static final Duration SAME_STATE = Duration.ofSeconds(2);
 
-    /** What fails may have come too early: it is tried again within that. */
+    /** A failed step may have run too early, and is retried within this time. */
     private static final Duration SECOND_TRY = Duration.ofSeconds(5);
 
     /** A standby that streams becomes synchronous only once it has kept up. One that lags, or may not, is no failure of the apply. */
@@ -65,10 +65,9 @@ final class BuildProgress {
     }
 
     /**
-     * Returns what has become of the instances that {@code plan} declares, once all of them are well and have the roles and databases
-     * that are declared.
+     * Returns once every instance that {@code plan} declares is healthy and has the declared roles and databases.
      *
-     * @throws CliFailure when they are not within {@code timeout}, or something cannot be made; the server goes on all the same
+     * @throws CliFailure after {@code timeout}, or if something cannot be created; the server continues regardless
      */
     List<RowBody> await(ApplyBody plan, Duration timeout) {
         var giveUpAt = shell.deadline(timeout);
@@ -142,7 +141,7 @@ final class BuildProgress {
                 : String.join(", ", all);
     }
 
-    /** Only at the declared instances: what else belongs to a cluster is not what is waited for. */
+    /** Waits only for the declared instances. */
     private Built look(ApplyBody plan, long giveUpAt) {
         var rows = new ArrayList<RowBody>();
         var pending = new ArrayList<String>();

@@ -8,22 +8,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What has become of an inventory so far.
+ * How far the clusters of an inventory have been built.
  *
  * @param declared how many instances it declares
- * @param pending those whose roles and databases have not been seen to yet
- * @param shortfalls what could not be made
+ * @param pending instances whose roles and databases have not been applied yet
+ * @param shortfalls what could not be created
  * @param fallbacks the instances that an unconfirmed major upgrade keeps stopped
  */
 record Built(
         int declared, List<RowBody> rows, List<String> pending, List<ShortfallBody> shortfalls, Set<String> fallbacks) {
 
-    /** Whether everything was tried, and every server is well. */
+    /** Whether everything was attempted, and every server is healthy. */
     boolean isTried() {
         return rows.size() == declared && rows.stream().allMatch(this::isReady) && pending.isEmpty();
     }
 
-    /** Whether nothing is left but what the host has no software for. */
+    /** Whether all that remains needs software that its host lacks. */
     boolean isDone() {
         return isTried() && failures().isEmpty();
     }
@@ -44,7 +44,7 @@ record Built(
         return shortfalls.map(ShortfallBody::sentence).distinct().toList();
     }
 
-    /** What is waited for. */
+    /** What is still being waited for. */
     List<String> unwell() {
         var servers = rows.stream()
                 .filter(row -> !isReady(row))

@@ -14,15 +14,13 @@ import java.nio.file.Path;
 /** The text of an inventory file. */
 final class InventoryFile {
 
-    /** What the server takes. */
+    /** The largest inventory that the server accepts. */
     private static final long LARGEST_BYTES = 8L << 20;
 
     private InventoryFile() {}
 
     /**
-     * Reads it whole.
-     *
-     * @throws CliFailure that names the file, when it cannot be read or is no text in UTF-8, nor in UTF-16 that says so
+     * @throws CliFailure naming the file, if it cannot be read or is neither UTF-8 nor UTF-16 with a byte order mark
      */
     static String read(Path file) {
         try {
@@ -46,7 +44,7 @@ final class InventoryFile {
         }
     }
 
-    /** Editors on Windows write UTF-16, and begin it with U+FEFF; in UTF-8 no byte is like one of these two. */
+    /** Windows editors begin UTF-16 with U+FEFF. Neither of its bytes occurs in UTF-8. */
     private static Charset encodingOf(byte[] text) {
         var first = text.length < 2 ? 0 : ((text[0] & 0xff) << 8) | (text[1] & 0xff);
         return first == 0xfeff || first == 0xfffe ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The files that an inventory names, which go to the server along with it. Only what lies below the inventory's own directory: who wrote it may
- * be somebody else, and name what is not to leave this machine. The server says what is missing.
+ * The files that an inventory refers to, which are sent with it. Only files below the inventory's directory are read,
+ * so that its author cannot make the caller upload any other. The server reports missing ones.
  */
 public final class NamedFiles {
 
@@ -27,7 +27,7 @@ public final class NamedFiles {
     /** Their texts, by the names that the inventory has for them. */
     public static SortedMap<String, String> of(Path inventory, String text) {
         var files = new TreeMap<String, String>();
-        // Most inventories name none, and reading YAML takes its time.
+        // Most inventories refer to none, and parsing YAML is slow.
         if (text.contains(KEY) && YamlReader.read(text) instanceof YamlReading.Document document) {
             names(document.root())
                     .distinct()

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A plan as people read it: what is done, what is left alone, and what in the file nobody acts on. */
+/** The plan of an {@code apply} as text: changes, what stays, and unused keys. */
 final class PlanStory {
 
     private static final int MOST_KEYS = 12;

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         })
 public final class DrillCommand extends JobCommand {
 
-    /** Spelt as on the command line. */
+    /** Lower case, as on the command line. */
     enum Which {
         newest,
         oldest

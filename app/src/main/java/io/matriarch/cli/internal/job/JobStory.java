@@ -94,20 +94,18 @@ final class JobStory {
 
     private void take(JsonNode node) {
         var event = EventBody.read(node).orElse(null);
-        if (event instanceof JobStarted started && started.operation().value().equals(operation)) {
-            pending.addAll(started.instances());
-        } else if (event instanceof BranchOpened opened
-                && opened.operation().value().equals(operation)) {
-            pending.clear();
-        } else if (event instanceof JobEnded ended && ended.operation().value().equals(operation)) {
-            pending.remove(ended.instance());
-            if (!ended.result().passed()) {
-                failures.add("%s on %s: %s"
-                        .formatted(
-                                ended.kind(), ended.instance(), ended.result().problem()));
+        switch (event) {
+            case JobStarted started when started.operation().value().equals(operation) -> pending.addAll(started.instances());
+            case BranchOpened opened when opened.operation().value().equals(operation) -> pending.clear();
+            case JobEnded ended when ended.operation().value().equals(operation) -> {
+                pending.remove(ended.instance());
+                if (!ended.result().passed()) {
+                    failures.add("%s on %s: %s".formatted(ended.kind(), ended.instance(), ended.result().problem()));
+                }
             }
-        } else {
-            return;
+            case null, default -> {
+                return;
+            }
         }
         events.add(node);
         new EventPrinter(shell).print(prefix(), node);

@@ -69,7 +69,7 @@ final class AuditVerifyCommand extends JournalSubcommand {
             lines.add("%s: the %d records up to that head are unchanged; %d are newer"
                     .formatted(subject, verified, chain.records() - verified));
         }
-        // The order of the journal's newest events is not stored, so their head is none to keep.
+        // The order of the newest events is not stored, so their head may change.
         if (file != null) {
             json.put("head", chain.head());
             lines.add("%s: the chain of %d records is intact".formatted(subject, chain.records()));

@@ -30,13 +30,13 @@ abstract class JournalSubcommand implements Callable<Integer> {
 
     private static final Duration PROGRESS_EVERY = Duration.ofSeconds(1);
 
-    /** The forms of the result, as they are spelt on the command line. */
+    /** Lower case, as on the command line. */
     enum Output {
         text,
         json
     }
 
-    /** What was done: lines for people, and the same as JSON. */
+    /** The result as text and as JSON. */
     record Result(List<String> lines, ObjectNode json) {}
 
     @Option(

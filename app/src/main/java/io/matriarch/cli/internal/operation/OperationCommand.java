@@ -13,7 +13,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Commands that begin something on a cluster and tell how it ends. */
+/** Commands that start an operation and follow it to its end. */
 public abstract class OperationCommand extends PlannedCommand {
 
     @Option(
@@ -73,7 +73,7 @@ public abstract class OperationCommand extends PlannedCommand {
         return new MaintenanceOutput(shell(), cluster(), format().isJson(), isDryRun(), nothingToDo());
     }
 
-    /** How long it is waited for when nobody says so. */
+    /** The default of {@code --timeout}. */
     public Duration patience() {
         return Duration.ofMinutes(2);
     }

@@ -89,13 +89,11 @@ import java.util.Optional;
 /** How an operation ended. */
 public sealed interface OperationEnd {
 
-    /** As it was meant to. */
     record Done() implements OperationEnd {}
 
-    /** It did not work out. */
     record Failed(String reason) implements OperationEnd {}
 
-    /** What {@code event} says of the end of {@code operation}; empty when that goes on. */
+    /** Empty if {@code event} does not end {@code operation}. */
     static Optional<OperationEnd> of(OperationId operation, ClusterEvent event) {
         return switch (event) {
             case BootstrapCompleted e -> done(operation, e.operation());

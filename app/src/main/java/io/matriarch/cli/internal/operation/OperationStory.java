@@ -24,12 +24,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Tells what happens from the moment a command was accepted until its operation has ended, with the time since. */
+/** Prints the events of an operation with their elapsed time, until it ends. */
 public final class OperationStory {
 
     private static final Duration POLL = Duration.ofMillis(150);
 
-    /** Where the processors are few, whoever looks on takes them from those who hand over; most of that is over by then. */
+    /** On a small machine, following the events takes CPU from the switchover. Most of one is over after this pause. */
     private static final Duration FIRST_REST = Duration.ofMillis(700);
 
     private static final Duration PROGRESS = Duration.ofSeconds(5);
@@ -59,13 +59,13 @@ public final class OperationStory {
         return this;
     }
 
-    /** Tells what the command itself has done and returns what to exit with. */
+    /** Prints the command's own events and returns the exit code. */
     public int begin(AnswerBody answer) {
         answer.events().forEach(event -> tell(first(answer), event));
         return ExitCode.DONE;
     }
 
-    /** Follows the operation in {@code answer} for at most {@code timeout} and returns what to exit with. */
+    /** Follows the operation for at most {@code timeout} and returns the exit code. */
     public int follow(ClusterName cluster, AnswerBody answer, Duration timeout) {
         if (answer.operation().isPresent()) {
             shell.rest(FIRST_REST);

@@ -2,7 +2,7 @@ package io.matriarch.cli.internal.shell;
 
 import java.io.Serial;
 
-/** The end of a command that does not succeed: what to say on stderr, and what to exit with. No stack: it is an answer. */
+/** An expected failure of a command: a message for stderr and an exit code, without a stack trace. */
 public final class CliFailure extends RuntimeException {
 
     @Serial
@@ -55,7 +55,7 @@ public final class CliFailure extends RuntimeException {
         return code.equals(word) || condition.equals(word);
     }
 
-    /** Whether the server has said no, so that nothing was done. */
+    /** Whether the server refused the request, so that nothing was done. */
     public boolean isRefusal() {
         return !code.isEmpty() && !is("timed-out") && !is("internal");
     }

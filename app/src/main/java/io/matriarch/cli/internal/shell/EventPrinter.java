@@ -7,7 +7,7 @@ import io.matriarch.story.EventNarrator;
 import io.matriarch.story.EventSentences;
 import java.util.List;
 
-/** Events on a terminal: one line each, and what a decision rests on indented below. */
+/** Prints one line for each event, with a decision's evidence indented below it. */
 public final class EventPrinter {
 
     private static final String INDENT = "        ";

@@ -1,6 +1,5 @@
 package io.matriarch.cli.internal.shell;
 
-/** What the process ends with. */
 public final class ExitCode {
 
     public static final int DONE = 0;

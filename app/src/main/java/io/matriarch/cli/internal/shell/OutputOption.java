@@ -10,7 +10,7 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code --output text|json}, for a command with one result. */
 public final class OutputOption {
 
-    /** Spelt as on the command line. */
+    /** Lower case, as on the command line. */
     public enum Format {
         text,
         json

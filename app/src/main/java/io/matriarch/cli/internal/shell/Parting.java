@@ -2,12 +2,12 @@ package io.matriarch.cli.internal.shell;
 
 import java.util.function.Supplier;
 
-/** What is said when somebody ends a command that only watches, so that nobody thinks the work has ended too. */
+/** The message on Ctrl-C, which says that the operation continues on the server. */
 public final class Parting {
 
     private Parting() {}
 
-    /** Watches; if the process is ended meanwhile, it says {@code sentence}. */
+    /** Runs the action, and prints {@code sentence} if the process is interrupted meanwhile. */
     public static <T> T during(Shell shell, String sentence, Supplier<T> watching) {
         var words = Thread.ofPlatform().unstarted(() -> shell.warn(sentence));
         var runtime = Runtime.getRuntime();
@@ -18,7 +18,7 @@ public final class Parting {
             try {
                 runtime.removeShutdownHook(words);
             } catch (IllegalStateException ending) {
-                // The process is being ended, and the sentence is on its way.
+                // The JVM is shutting down, and the hook prints the message.
             }
         }
     }

@@ -3,7 +3,7 @@ package io.matriarch.cli.internal.shell;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Asking a server that may be restarting: what was begun is finished by the next one, so it is given time to come up. */
+/** Repeats a request while the server restarts. The restarted server finishes any operation that was running. */
 public final class Patience {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -15,11 +15,7 @@ public final class Patience {
         this.shell = shell;
     }
 
-    /**
-     * The answer, as soon as there is one.
-     *
-     * @throws CliFailure when the server cannot be reached for half a minute, or at once when it says no
-     */
+    /** @throws CliFailure after 30 s without a server, or at once if it refuses */
     public <T> T ask(Supplier<T> question) {
         return askUntil(shell.deadline(LIMIT), question);
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The plans of a command, for people. */
+/** A command's plans as text. */
 public final class PlanText {
 
     private PlanText() {}

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a command has around it: output, environment, time. */
+/** A command's output streams, environment and clock. */
 public record Shell(
         PrintWriter out,
         PrintWriter err,
@@ -16,7 +16,7 @@ public record Shell(
         Sleeper sleeper,
         Terminal terminal) {
 
-    /** Of a script. */
+    /** Without a terminal. */
     public Shell(PrintWriter out, PrintWriter err, Map<String, String> environment, Ticker ticker, Sleeper sleeper) {
         this(out, err, environment, ticker, sleeper, Terminal.NONE);
     }
@@ -26,13 +26,13 @@ public record Shell(
         return new Shell(err, err, environment, ticker, sleeper, terminal);
     }
 
-    /** A line of the answer. Control characters in it are no business of the terminal. */
+    /** Prints a line to stdout, without control characters. */
     public void say(String line) {
         out.println(printable(line));
         out.flush();
     }
 
-    /** A line beside the answer. */
+    /** Prints a line to stderr. */
     public void warn(String line) {
         err.println(printable(line));
         err.flush();
@@ -42,7 +42,7 @@ public record Shell(
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
     }
 
-    /** The moment after {@code duration}, as the ticker will show it. */
+    /** The ticker's value after {@code duration}. */
     public long deadline(Duration duration) {
         return ticker.nanos() + duration.toNanos();
     }

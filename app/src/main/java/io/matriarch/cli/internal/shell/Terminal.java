@@ -9,16 +9,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The person who may have typed the command. */
+/** The keyboard, if a person typed the command. */
 public interface Terminal {
 
-    /** Of a script. */
     Terminal NONE = () -> Optional.empty();
 
     /** Present only if the command was typed: it reads one line, and gives the empty string at the end of the input. */
     Optional<Supplier<String>> keyboard();
 
-    /** That of this process. */
     static Terminal system() {
         return () ->
                 TypedProcess.isTyped(Path.of("/proc"), ProcessHandle.current().pid())

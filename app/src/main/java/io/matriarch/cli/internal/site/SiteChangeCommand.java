@@ -47,7 +47,6 @@ abstract class SiteChangeCommand extends PlannedCommand {
     private List<String> printed = List.of();
     private Optional<List<PlanBody>> plans = Optional.empty();
 
-    /** The JSON format(). */
     record Result(
             String cluster,
             String status,
@@ -58,7 +57,7 @@ abstract class SiteChangeCommand extends PlannedCommand {
             Optional<List<PlanBody>> plans,
             List<JsonNode> events) {}
 
-    /** @param patience for how long a refusal that {@link #mayPass} is waited out */
+    /** @param patience how long a refusal that {@link #mayPass} is retried */
     SiteChangeCommand(Shell shell, String action, Duration patience) {
         super(shell);
         this.action = action;

@@ -86,7 +86,7 @@ public final class EventsCommand extends ClientCommand {
                     "Only events of these comma-separated types, e.g. leader-suspected. A first word such as failover matches all that begin with it.")
     private List<String> types = new ArrayList<>();
 
-    /** The forms of the answer, as they are spelt on the command line. */
+    /** Lower case, as on the command line. */
     enum Output {
         text,
         json
@@ -146,7 +146,10 @@ public final class EventsCommand extends ClientCommand {
         }
     }
 
-    /** Ends with the process, or when the server stays away; a connection that breaks is made again where it broke. */
+    /**
+     * Runs until the process ends or the server stays unreachable. After a lost connection it resumes at the same
+     * event.
+     */
     private void follow(ServerClient server, ClusterName name, long first, Predicate<JsonNode> wanted) {
         var next = first;
         var seen = false;
@@ -169,7 +172,7 @@ public final class EventsCommand extends ClientCommand {
                 throw CliFailure.failed(
                         "cannot parse the event stream; check that MATRIARCH_URL points to a compatible Matriarch server");
             } catch (IOException broken) {
-                // It is made again below.
+                // The loop reconnects.
             } catch (CliFailure failure) {
                 if (failure.exitCode() != ExitCode.UNREACHABLE || !seen || shell().isPast(giveUpAt)) {
                     throw failure;
