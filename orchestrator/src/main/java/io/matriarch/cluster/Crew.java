@@ -13,11 +13,13 @@ import io.matriarch.cluster.internal.slot.ConsumerProgress;
 import io.matriarch.cluster.internal.upgrade.UpgradeRelay;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
+import io.matriarch.node.NodeCommand;
 import io.matriarch.node.NodeConnector.FenceOutcome;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.node.NodeSupervisor;
 import io.matriarch.node.internal.NewsListener;
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -62,7 +64,7 @@ final class Crew {
     private final ActorContext<ClusterActor.Message> context;
     private final Surroundings surroundings;
     private final NewsListener ear;
-    private final TreeMap<InstanceId, ActorRef<NodeSupervisor.Command>> supervisors = new TreeMap<>();
+    private final TreeMap<InstanceId, ActorRef<NodeCommand>> supervisors = new TreeMap<>();
     private final Map<InstanceId, NodeProfile> profiles = new TreeMap<>();
     private final Map<InstanceId, Assignment> assignments = new TreeMap<>();
     private final Map<InstanceId, ToAgent.Perform> works = new TreeMap<>();
@@ -134,7 +136,7 @@ final class Crew {
                     .isPresent();
             if (hasOther && ClockWatch.isDueAgain(last, REMIND_AFTER, now)) {
                 reminded.put(id, now);
-                tell(id, new NodeSupervisor.Configure(profile));
+                tell(id, new NodeCommand.Configure(profile));
             }
         });
     }
@@ -142,7 +144,7 @@ final class Crew {
     /** Whatever gets lost is soon out of date: the next of its kind is another message. */
     private void relay(InstanceId id, ToAgent message) {
         if (supervisors.containsKey(id) && !message.equals(relayed.put(id, message))) {
-            tell(id, new NodeSupervisor.Relay(message));
+            tell(id, new NodeCommand.Relay(message));
         }
     }
 
@@ -151,7 +153,7 @@ final class Crew {
             if (state.instance(id).isEmpty() || state.lifecycle() == Lifecycle.REMOVED) {
                 dismiss(id);
             } else if (!Handover.supervises(state, id)) {
-                tell(id, new NodeSupervisor.Stop(false));
+                tell(id, new NodeCommand.Stop(false));
                 forget(id);
             }
         }
@@ -179,7 +181,7 @@ final class Crew {
         }
         var before = Optional.ofNullable(profiles.put(id, profile));
         if (before.filter(profile::equals).isEmpty()) {
-            tell(id, new NodeSupervisor.Configure(profile));
+            tell(id, new NodeCommand.Configure(profile));
         }
         if (!before.flatMap(NodeProfile::replacesUntil).equals(profile.replacesUntil())) {
             // The supervisor drops what it was told before an adoption.
@@ -239,14 +241,14 @@ final class Crew {
         }
         if (wanted.get() instanceof Assignment.Lead && JournalGap.doubtsLeader(state, seen, now)) {
             if (assignments.remove(id) != null) {
-                tell(id, new NodeSupervisor.Withdraw());
+                tell(id, new NodeCommand.Withdraw());
             }
             return false;
         }
         var before = Optional.ofNullable(assignments.get(id));
         var next = Relays.asSoonAsTheyFollow(state, wanted.get(), before, seen);
         if (!next.equals(assignments.put(id, next))) {
-            tell(id, new NodeSupervisor.Assign(next));
+            tell(id, new NodeCommand.Assign(next));
         }
         return next.equals(wanted.get());
     }
@@ -256,7 +258,7 @@ final class Crew {
         for (var id : List.copyOf(assignments.keySet())) {
             if (assignments.get(id) instanceof Assignment.Lead) {
                 assignments.remove(id);
-                tell(id, new NodeSupervisor.Withdraw());
+                tell(id, new NodeCommand.Withdraw());
                 directed = null;
             }
         }
@@ -273,7 +275,7 @@ final class Crew {
                 .ifPresent(sent -> {
                     works.remove(id);
                     Directives.cancellation(state, seen.node(id), sent)
-                            .ifPresent(cancel -> tell(id, new NodeSupervisor.Relay(cancel)));
+                            .ifPresent(cancel -> tell(id, new NodeCommand.Relay(cancel)));
                 });
         Directives.work(state, seen, instance)
                 // An agent rejects work of an epoch whose assignment is still held back.
@@ -283,7 +285,7 @@ final class Crew {
                 .filter(work -> !Objects.equals(work, works.put(id, work)))
                 .ifPresent(work -> tell(
                         id,
-                        new NodeSupervisor.Perform(work.operation(), work.epoch(), work.work(), work.restoration())));
+                        new NodeCommand.Perform(work.operation(), work.epoch(), work.work(), work.restoration())));
     }
 
     private void enlist(NodeProfile profile) {
@@ -302,7 +304,7 @@ final class Crew {
      *
      * @return whether it was not dismissed, but fell over something
      */
-    boolean lost(InstanceId id, ActorRef<NodeSupervisor.Command> supervisor) {
+    boolean lost(InstanceId id, ActorRef<NodeCommand> supervisor) {
         if (!supervisor.equals(supervisors.get(id))) {
             return false;
         }
@@ -312,7 +314,7 @@ final class Crew {
     }
 
     private void dismiss(InstanceId id) {
-        tell(id, new NodeSupervisor.Stop(true));
+        tell(id, new NodeCommand.Stop(true));
         forget(id);
     }
 
@@ -337,18 +339,23 @@ final class Crew {
         return upgrades;
     }
 
-    boolean supervises(InstanceId id) {
+    private boolean supervises(InstanceId id) {
         return supervisors.containsKey(id);
     }
 
-    /** Asks what of the inside of a leader somebody has changed by hand. */
-    void findDrift(InstanceId leader, ClusterActor.FindDrift find) {
-        tell(leader, new NodeSupervisor.FindDrift(find.drops(), find.replyTo()));
+    /** Asks the primary's agent. */
+    void findDrift(ClusterState state, ClusterActor.FindDrift find) {
+        state.leader()
+                .map(Leadership::instance)
+                .filter(this::supervises)
+                .ifPresentOrElse(
+                        primary -> tell(primary, new NodeCommand.FindDrift(find.drops(), find.replyTo())),
+                        () -> find.replyTo().tell(DriftReport.unknown("it currently has no leader")));
     }
 
     void reconnect(ClusterActor.Reconnect order) {
         if (supervises(order.instance())) {
-            tell(order.instance(), new NodeSupervisor.Reconnect(order.replyTo()));
+            tell(order.instance(), new NodeCommand.Reconnect(order.replyTo()));
         } else {
             order.replyTo().tell(Reconnection.unknown("it has no agent"));
         }
@@ -356,7 +363,7 @@ final class Crew {
 
     void readCatalog(ClusterActor.ReadCatalog read) {
         if (supervises(read.instance())) {
-            tell(read.instance(), new NodeSupervisor.ReadCatalog(read.archivesFirst(), read.replyTo(), read.query()));
+            tell(read.instance(), new NodeCommand.ReadCatalog(read.archivesFirst(), read.replyTo(), read.query()));
         } else {
             read.replyTo().tell(Catalog.unknown("it has no agent"));
         }
@@ -364,12 +371,12 @@ final class Crew {
 
     private void send(InstanceId id, ToAgent message) {
         if (supervises(id)) {
-            tell(id, new NodeSupervisor.Relay(message));
+            tell(id, new NodeCommand.Relay(message));
         }
     }
 
     void askForReports() {
-        supervisors.values().forEach(supervisor -> supervisor.tell(new NodeSupervisor.RequestReport()));
+        supervisors.values().forEach(supervisor -> supervisor.tell(new NodeCommand.RequestReport()));
     }
 
     /** Kills PostgreSQL of {@code id} over SSH; once at a time, and not at once again when that has just failed. */
@@ -387,7 +394,7 @@ final class Crew {
                 .filter(failed -> now.isBefore(failed.plus(pause)) && !now.isBefore(failed))
                 .isPresent();
         if (supervisors.containsKey(id) && !pausing && fencing.add(id)) {
-            tell(id, new NodeSupervisor.Fence());
+            tell(id, new NodeCommand.Fence());
         }
     }
 
@@ -404,7 +411,7 @@ final class Crew {
         directed = null;
     }
 
-    private void tell(InstanceId id, NodeSupervisor.Command command) {
+    private void tell(InstanceId id, NodeCommand command) {
         Objects.requireNonNull(supervisors.get(id)).tell(command);
     }
 

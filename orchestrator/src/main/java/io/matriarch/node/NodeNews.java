@@ -48,6 +48,6 @@ public sealed interface NodeNews {
     /** The agent has said something about a major upgrade. */
     record Upgrade(InstanceId instance, UpgradeMessage message) implements NodeNews {}
 
-    /** The one answer to {@link NodeSupervisor.Fence}. */
+    /** The one answer to {@link NodeCommand.Fence}. */
     record FenceEnded(InstanceId instance, FenceOutcome outcome) implements NodeNews {}
 }

@@ -1,6 +1,5 @@
 package io.matriarch.node;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -16,122 +15,66 @@ import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.node.internal.LinkInbox;
 import io.matriarch.node.internal.NewsListener;
 import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.internal.backup.Catalog;
-import io.matriarch.protocol.internal.catalog.CatalogObject;
-import io.matriarch.protocol.internal.drain.Reconnection;
-import io.matriarch.protocol.internal.job.RestoreQuery;
-import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the way to one agent open: connects, reconnects, says again after each attachment what has not been done yet, and tells
- * the parent what it hears. It remembers wishes only; after a restart of the orchestrator the parent wishes anew.
+ * Keeps the connection to one agent: it connects, reconnects, sends the pending orders again after each attachment, and
+ * passes the agent's messages to the cluster actor. It stores nothing; after a restart the cluster actor sends the
+ * orders again.
  *
- * <p>The assignment is said again every {@link #SAID_AGAIN} as well: what was sent over a link that has been given up may come
- * out of a network that heals after what was said over the next one, and the agent cannot tell which is the newer. The agent also needs
- * that to count its assignment as current.
+ * <p>The assignment is also repeated every {@link #SAID_AGAIN}. When a network heals, a message from a closed link can
+ * arrive after a newer one, and the agent cannot tell them apart. The agent also needs the repetition to regard its
+ * assignment as current.
  *
- * <p>When an attached agent is silent for most of {@link Timings#silence()}, it is asked for a report and its host is probed. If the host
- * does not answer, the link is given up at once. If it does, the agent is only slow: the parent hears nothing of it for several seconds.
- * Then the link is opened again, which replaces an agent that is stopped or hung.
+ * <p>When an attached agent is silent for most of {@link Timings#silence()}, it is asked for a report and its host is
+ * probed. If the host does not answer, the link is closed at once. If it answers, the agent counts as slow, and the
+ * cluster actor is not told for several seconds. Then the link is reopened, which replaces a stopped or hung agent.
  */
-public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Command> {
+public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
 
-    /** What a supervisor may be told. */
-    public sealed interface Command {}
+    /** The messages that a supervisor sends to itself. */
+    sealed interface Internal extends NodeCommand {}
 
-    /** Be this from now on; replaces what was assigned before, and is sent again after each attachment. */
-    public record Assign(Assignment assignment) implements Command {}
-
-    /** Send the last assignment no more. The agent keeps it. */
-    public record Withdraw() implements Command {}
-
-    /** Do this once; sent again after each attachment until a report has its outcome. */
-    public record Perform(OperationId operation, Epoch epoch, ToAgent.Work work, Optional<Restoration> restoration)
-            implements Command {}
-
-    /** Settings, members, timings or passwords have changed. */
-    public record Configure(NodeProfile profile) implements Command {}
-
-    /** Look now; dropped while there is no link. */
-    public record RequestReport() implements Command {}
-
-    /** Ask the agent what of the inside of its server somebody has changed by hand. */
-    public record FindDrift(List<CatalogObject> drops, ActorRef<DriftReport> replyTo) implements Command {
-
-        public FindDrift {
-            drops = List.copyOf(drops);
-        }
-    }
-
-    /** Ask the agent what its backup repositories hold. */
-    public record ReadCatalog(boolean archivesFirst, ActorRef<Catalog> replyTo, Optional<RestoreQuery> query)
-            implements Command {}
-
-    /** Ask the agent to have PgBouncer renew its server connections. */
-    public record Reconnect(ActorRef<Reconnection> replyTo) implements Command {}
-
-    /** Say this now and once; dropped while there is no link, unless it cancels a task. */
-    public record Relay(ToAgent message) implements Command {}
-
-    /**
-     * Kill agent and PostgreSQL, answered by {@link NodeNews.FenceEnded}. What was assigned or to be performed is forgotten, so
-     * that nothing brings the old server back: assign anew. The link is closed meanwhile and opened again afterwards.
-     */
-    public record Fence() implements Command {}
-
-    /** End the supervision. PostgreSQL runs on in any case; the agent too, unless it is to retire and can be reached. */
-    public record Stop(boolean retireAgent) implements Command {}
-
-    private record LinkSaid(long life, LinkEvent event) implements Command {}
+    private record LinkSaid(long life, LinkEvent event) implements Internal {}
 
     /** @param silence the number of the silence in which the probe began */
-    private record Probed(long silence, boolean hostAnswers) implements Command {}
+    private record Probed(long silence, boolean hostAnswers) implements Internal {}
 
     /** The deadline for the next report has passed. */
-    private record Late(long silence) implements Command {}
+    private record Late(long silence) implements Internal {}
 
-    private record FenceSaid(FenceOutcome outcome) implements Command {}
+    private record FenceSaid(FenceOutcome outcome) implements Internal {}
 
-    private enum Tick implements Command {
-        /** Still nothing was heard: ask the agent again, and probe its host. */
+    private enum Tick implements Internal {
+        /** The agent is still silent: ask it again, and probe its host. */
         QUIET,
         /** The new link has not reached the silent agent either. */
         SILENT,
-        /** The connection attempt has itself been a pause. */
+        /** The connection attempt has taken longer than {@code SLOW_ATTEMPT}. */
         UNANSWERED,
         /** The back-off is over. */
         REOPEN,
-        /** Time to say the assignment again. */
+        /** Time to repeat the assignment. */
         AGAIN,
-        /** The connector has not said a word for much too long. */
+        /** The connector has reported no progress within its timeout. */
         STALLED
     }
 
-    /** What there is of a link. */
+    /** The state of the link. */
     private sealed interface State {
-        /** The connector is on its way; {@code opened} is what it was given. */
+        /** The connector is working; {@code opened} is the profile that it was given. */
         record Connecting(long life, Link link, NodeProfile opened) implements State {}
 
         /** The agent answers. */
@@ -140,7 +83,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         /** Waiting for the next try. */
         record BackingOff() implements State {}
 
-        /** Nothing may start an agent while it is being killed. */
+        /** The link stays closed, because opening it would start the agent that is being killed. */
         record Fencing() implements State {}
     }
 
@@ -152,7 +95,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     private static final Duration SAID_AGAIN = Duration.ofSeconds(15);
 
-    /** Not the context's, which looks for the name of its class anew for each actor. */
+    /** Not the context's logger, which looks up its class name for each actor. */
     private static final Logger LOG = LoggerFactory.getLogger(NodeSupervisor.class);
 
     private static final String HEARTBEAT = "heartbeat";
@@ -162,23 +105,14 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     /** An agent that has just been started on a busy host may take this long from its welcome to its first report. */
     private static final Duration FIRST_REPORT = Duration.ofSeconds(30);
 
-    private final TimerScheduler<Command> timers;
+    private final TimerScheduler<NodeCommand> timers;
     private final NodeConnector connector;
     private final RandomGenerator random;
     private final NewsListener parent;
-    private final SequencedMap<OperationId, Perform> works = new LinkedHashMap<>();
-
-    /** Cancellations that came while there was no link. */
-    private final List<ToAgent.Cancel> cancellations = new ArrayList<>();
-
-    private final Questions<DriftReport> drifts =
-            new Questions<>(DriftReport.unknown("the leader's agent is unreachable"));
-    private final Questions<Reconnection> reconnections =
-            new Questions<>(Reconnection.unknown("its agent is unreachable"));
-    private final Questions<Catalog> catalogs = new Questions<>(Catalog.unknown("its agent is unreachable"));
+    private final PendingOrders orders = new PendingOrders();
+    private final AgentQueries queries = new AgentQueries();
 
     private NodeProfile profile;
-    private Optional<Assignment> assignment = Optional.empty();
     private Optional<Reach> toldDetached = Optional.empty();
     private Backoff backoff = Backoff.NONE;
     private long lives;
@@ -186,7 +120,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     /** Counts the times that the agent fell silent. */
     private long silences;
 
-    /** How long it has been silent, added up from timers: a pause of this process does not count. */
+    /** How long the agent has been silent. It is summed from timers, so a pause of this process does not count. */
     private Duration silentFor = Duration.ZERO;
 
     private boolean reported;
@@ -200,8 +134,8 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     private State state = new State.BackingOff();
 
     private NodeSupervisor(
-            ActorContext<Command> context,
-            TimerScheduler<Command> timers,
+            ActorContext<NodeCommand> context,
+            TimerScheduler<NodeCommand> timers,
             NodeProfile profile,
             NodeConnector connector,
             RandomGenerator random,
@@ -218,16 +152,16 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     /**
      * A supervisor that begins to connect at once.
      *
-     * @param random for the jitter of the back-off; its own for each supervisor, where runs are to be repeated
-     * @param parent hears the news, in the supervisor's turn
+     * @param random for the jitter of the back-off; the simulator gives each supervisor its own
+     * @param parent is called on the supervisor's thread
      */
-    public static Behavior<Command> reportingTo(
+    public static Behavior<NodeCommand> reportingTo(
             NodeProfile profile, NodeConnector connector, RandomGenerator random, NewsListener parent) {
         Map<String, String> mdc = new TreeMap<>();
         mdc.put("cluster", profile.instance().cluster().value());
         mdc.put("node", profile.instance().value());
         return Behaviors.withMdc(
-                Command.class,
+                NodeCommand.class,
                 mdc,
                 Behaviors.setup(context -> Behaviors.withTimers(timers -> {
                     var supervisor = new NodeSupervisor(context, timers, profile, connector, random, parent);
@@ -238,7 +172,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     }
 
     @Override
-    public Receive<Command> createReceive() {
+    public Receive<NodeCommand> createReceive() {
         return newReceiveBuilder()
                 .onAnyMessage(this::onCommand)
                 .onSignal(PostStop.class, stopped -> {
@@ -248,29 +182,17 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
                 .build();
     }
 
-    private Behavior<Command> onCommand(Command command) {
+    private Behavior<NodeCommand> onCommand(NodeCommand command) {
         switch (command) {
-            case Assign(var wanted) -> {
-                assignment = Optional.of(wanted);
-                sendWhenAttached(new ToAgent.Assign(wanted));
-            }
-            case Withdraw() -> assignment = Optional.empty();
-            case Perform perform -> {
-                works.put(perform.operation(), perform);
-                sendWhenAttached(toAgent(perform));
-            }
-            case Configure(var changed) -> onConfigure(changed);
-            case RequestReport() -> sendWhenAttached(new ToAgent.RequestReport());
-            case FindDrift(var drops, var replyTo) -> {
-                var wanted = Optional.of(drops).filter(some -> !some.isEmpty());
-                ask(drifts, replyTo, number -> new ToAgent.FindDrift(number, wanted));
-            }
-            case ReadCatalog(var archivesFirst, var replyTo, var query) ->
-                ask(catalogs, replyTo, number -> new ToAgent.ReadCatalog(number, archivesFirst, query));
-            case Reconnect(var replyTo) -> ask(reconnections, replyTo, ToAgent.Reconnect::new);
-            case Relay(ToAgent.Cancel cancel) -> onCancel(cancel);
-            case Relay(var message) -> sendWhenAttached(message);
-            case Fence() -> onFence();
+            case NodeCommand.Assign(var assignment) -> sendWhenAttached(orders.assign(assignment));
+            case NodeCommand.Withdraw() -> orders.withdraw();
+            case NodeCommand.Perform task -> sendWhenAttached(orders.add(task));
+            case NodeCommand.Configure(var changed) -> onConfigure(changed);
+            case NodeCommand.RequestReport() -> sendWhenAttached(new ToAgent.RequestReport());
+            case NodeCommand.Query query -> onQuery(query);
+            case NodeCommand.Relay(ToAgent.Cancel cancel) -> onCancel(cancel);
+            case NodeCommand.Relay(var message) -> sendWhenAttached(message);
+            case NodeCommand.Fence() -> onFence();
             case Probed(var silence, var hostAnswers) -> {
                 if (!hostAnswers && silence == silences && state instanceof State.Attached) {
                     onLost(
@@ -292,7 +214,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
                 }
             }
             case Tick tick -> onTick(tick);
-            case Stop(var retireAgent) -> {
+            case NodeCommand.Stop(var retireAgent) -> {
                 if (retireAgent) {
                     sendWhenAttached(new ToAgent.Retire(false));
                 }
@@ -304,20 +226,19 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     }
 
     private void onCancel(ToAgent.Cancel cancel) {
-        works.remove(cancel.operation());
+        orders.remove(cancel.operation());
         if (state instanceof State.Attached attached) {
             attached.link().send(cancel);
         } else {
-            cancellations.add(cancel);
+            orders.defer(cancel);
         }
     }
 
     private void onConfigure(NodeProfile changed) {
         var moved = !changed.address().equals(profile.address());
         if (!changed.replacesUntil().equals(profile.replacesUntil())) {
-            // They came from an outdated journal.
-            assignment = Optional.empty();
-            works.clear();
+            // The pending orders came from an outdated journal.
+            orders.clear();
         }
         profile = changed;
         lateReport = timings().lateReport();
@@ -325,24 +246,22 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             case State.Attached attached when !moved -> attached.link().configure(profile);
             case State.Attached _ -> reopen();
             case State.Connecting _ when moved -> reopen();
-            // What a link was opened with is compared once it is attached.
+            // The profile is compared again once the link is attached.
             case State.Connecting _, State.BackingOff _, State.Fencing _ -> {}
         }
     }
 
-    private <T> void ask(Questions<T> questions, ActorRef<T> replyTo, LongFunction<ToAgent> question) {
-
+    private void onQuery(NodeCommand.Query query) {
         if (state instanceof State.Attached attached) {
-            attached.link().send(question.apply(questions.add(replyTo)));
+            queries.send(query, attached.link());
         } else {
-            replyTo.tell(questions.unanswered());
+            queries.refuse(query);
         }
     }
 
     private void onFence() {
         LOG.info("fencing {} over SSH", instance());
-        assignment = Optional.empty();
-        works.clear();
+        orders.clear();
         closeLink();
         var alreadyFencing = state instanceof State.Fencing;
         state = new State.Fencing();
@@ -355,7 +274,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     private void onFenceSaid(FenceOutcome outcome) {
         LOG.info("fencing of {} finished: {}", instance(), outcome);
         parent.accept(new NodeNews.FenceEnded(instance(), outcome));
-        // The outcome has said something of the host; how the next try ends is news again.
+        // The fence has changed what is known of the host, so the next failure is reported again.
         toldDetached = Optional.empty();
         if (state instanceof State.Fencing) {
             open();
@@ -391,10 +310,9 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         if (!opened.equals(profile)) {
             link.configure(profile);
         }
-        cancellations.forEach(link::send);
-        cancellations.clear();
-        assignment.map(ToAgent.Assign::new).ifPresent(link::send);
-        works.values().forEach(work -> link.send(toAgent(work)));
+        orders.sendCancellations(link);
+        orders.assignment().ifPresent(link::send);
+        orders.tasks().forEach(link::send);
         parent.accept(new NodeNews.Attached(instance()));
     }
 
@@ -404,35 +322,37 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             case FromAgent.Reported(var report) -> onReport(report);
             case FromAgent.Requested requested -> {
                 var self = getContext().getSelf();
-                parent.accept(new NodeNews.Requested(instance(), requested, reply -> self.tell(new Relay(reply))));
+                parent.accept(new NodeNews.Requested(instance(), requested, reply -> self.tell(new NodeCommand.Relay(reply))));
             }
             case FromAgent.StaleEpoch(var offered, var accepted) ->
                 parent.accept(new NodeNews.StaleEpoch(instance(), offered, accepted));
             case FromAgent.AssignmentRequested() ->
-                assignment.map(ToAgent.Assign::new).ifPresent(this::sendWhenAttached);
+                orders.assignment().ifPresent(this::sendWhenAttached);
             case FromAgent.Upgrade(var said) -> parent.accept(new NodeNews.Upgrade(instance(), said));
-            case FromAgent.DriftFound(var question, var drift) -> drifts.answer(question, drift);
-            case FromAgent.Reconnected(var question, var answer) -> reconnections.answer(question, answer);
-            case FromAgent.CatalogRead(var question, var catalog) -> catalogs.answer(question, catalog);
+            case FromAgent.DriftFound(var question, var drift) -> queries.answer(question, drift);
+            case FromAgent.Reconnected(var question, var answer) -> queries.answer(question, answer);
+            case FromAgent.CatalogRead(var question, var catalog) -> queries.answer(question, catalog);
             case FromAgent.Rejected(var operation, var reason) -> {
                 LOG.warn("the agent of {} rejected a request: {}", instance(), reason);
-                operation.ifPresent(works::remove);
+                operation.ifPresent(orders::remove);
                 parent.accept(new NodeNews.Rejected(instance(), operation, reason));
             }
         }
     }
 
     private void onReport(AgentReport report) {
-        // Only now: an agent that welcomes and falls over at once must not be tried for ever without a pause.
+        // Reset here and not on attachment, so that an agent that crashes right after its welcome is retried with a
+        // back-off.
         backoff = Backoff.NONE;
         reported = true;
-        report.outcomes().forEach(outcome -> works.remove(outcome.operation()));
+        report.outcomes().forEach(outcome -> orders.remove(outcome.operation()));
         parent.accept(new NodeNews.Reported(instance(), report));
     }
 
     private void onLost(Reach reach, String why) {
         closeLink();
-        // A host that is down is found as soon as it has booted. A busy one keeps its pauses.
+        // An attempt on a host that is down is itself slow, so it needs no back-off, and the host is found as soon as
+        // it has booted. A busy host keeps its back-off.
         backoff = (hasWaitedForHost && why.contains("No route to host") && state instanceof State.Connecting
                         ? Backoff.NONE
                         : backoff)
@@ -526,9 +446,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         inbox.close();
         timers.cancel(HEARTBEAT);
         timers.cancel(SILENT);
-        drifts.giveUp();
-        catalogs.giveUp();
-        reconnections.giveUp();
+        queries.abort();
         switch (state) {
             case State.Connecting connecting -> connecting.link().close();
             case State.Attached attached -> attached.link().close();
@@ -536,7 +454,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         }
     }
 
-    /** One timer for all: each state waits for one thing only. */
+    /** All states share one timer, because each waits for only one thing. */
     private void watchConnector() {
         if (state instanceof State.Connecting) {
             timers.startSingleTimer(HEARTBEAT, Tick.STALLED, CONNECTOR_PATIENCE);
@@ -562,17 +480,13 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     private void sayAgain() {
         timers.startSingleTimer(AGAIN, Tick.AGAIN, SAID_AGAIN);
-        assignment.map(ToAgent.Assign::new).ifPresent(this::sendWhenAttached);
+        orders.assignment().ifPresent(this::sendWhenAttached);
     }
 
     private void sendWhenAttached(ToAgent message) {
         if (state instanceof State.Attached attached) {
             attached.link().send(message);
         }
-    }
-
-    private static ToAgent toAgent(Perform perform) {
-        return new ToAgent.Perform(perform.operation(), perform.epoch(), perform.work(), perform.restoration());
     }
 
     private InstanceId instance() {
@@ -583,13 +497,16 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         return Timings.of(profile.settings());
     }
 
-    /** How long the agent may be silent while its host answers. The primary's has less, as its successor has to renew the lease in time. */
+    /**
+     * How long the agent may be silent while its host answers. A primary's agent has less time, because its replacement
+     * has to renew the lease.
+     */
     private Duration patience() {
         if (!reported) {
             return FIRST_REPORT;
         }
         var tolerance = timings().tolerance();
-        return assignment.filter(Assignment.Lead.class::isInstance).isPresent()
+        return orders.assignsPrimary()
                 ? tolerance.minusMillis(tolerance.toMillis() / 6)
                 : tolerance;
     }

@@ -363,7 +363,7 @@ class ClusterActorTest {
         return (persistenceId, operation) -> {
             if (operation instanceof WriteEvents) {
                 writing.countDown();
-                var unused = Uninterruptibles.awaitUninterruptibly(written, 10, TimeUnit.SECONDS);
+                var _ = Uninterruptibles.awaitUninterruptibly(written, 10, TimeUnit.SECONDS);
             }
             return ProcessingSuccess.getInstance();
         };

@@ -51,7 +51,7 @@ class NodeSupervisorTest {
     private final ManualTime time = ManualTime.get(kit.system());
     private final TestProbe<NodeNews> parent = kit.createTestProbe(NodeNews.class);
     private final FakeConnector world = new FakeConnector();
-    private final ActorRef<NodeSupervisor.Command> supervisor =
+    private final ActorRef<NodeCommand> supervisor =
             kit.spawn(NodeSupervisor.reportingTo(profile("10.0.0.1"), world, SHORTEST, parent.ref()::tell));
 
     @AfterEach
@@ -69,8 +69,8 @@ class NodeSupervisorTest {
 
     @Test
     void saysTheLatestAssignmentOnceItIsAttachedAndAgainAfterEachReattachment() {
-        supervisor.tell(new NodeSupervisor.Assign(new Assignment.Rest(new Epoch(2))));
-        supervisor.tell(new NodeSupervisor.Assign(REST));
+        supervisor.tell(new NodeCommand.Assign(new Assignment.Rest(new Epoch(2))));
+        supervisor.tell(new NodeCommand.Assign(REST));
         attached(1);
         assertThat(link(1).sent).containsExactly(new ToAgent.Assign(REST));
         lost(1, Reach.HOST_UNREACHABLE);
@@ -95,7 +95,7 @@ class NodeSupervisorTest {
 
     @Test
     void saysTheAssignmentAgainFromTimeToTime() {
-        supervisor.tell(new NodeSupervisor.Assign(REST));
+        supervisor.tell(new NodeCommand.Assign(REST));
         attached(1);
         for (var waited = Duration.ZERO;
                 waited.compareTo(Duration.ofSeconds(16)) < 0;
@@ -110,7 +110,7 @@ class NodeSupervisorTest {
 
     @Test
     void saysAWorkAgainUntilAReportHasItsOutcome() {
-        supervisor.tell(new NodeSupervisor.Perform(OPERATION, EPOCH, Work.RESTART, Optional.empty()));
+        supervisor.tell(new NodeCommand.Perform(OPERATION, EPOCH, Work.RESTART, Optional.empty()));
         attached(1);
         var work = new ToAgent.Perform(OPERATION, EPOCH, Work.RESTART);
         assertThat(link(1).sent).containsExactly(work);
@@ -128,7 +128,7 @@ class NodeSupervisorTest {
 
     @Test
     void doesNotRepeatAWorkThatWasRefused() {
-        supervisor.tell(new NodeSupervisor.Perform(OPERATION, EPOCH, Work.REINIT, Optional.empty()));
+        supervisor.tell(new NodeCommand.Perform(OPERATION, EPOCH, Work.REINIT, Optional.empty()));
         attached(1);
         link(1).say(new FromAgent.Rejected(Optional.of(OPERATION), "never on a primary"));
         parent.expectMessage(new NodeNews.Rejected(INSTANCE, Optional.of(OPERATION), "never on a primary"));
@@ -141,17 +141,17 @@ class NodeSupervisorTest {
     @Test
     void whoeverAsksForDriftIsAnsweredAlsoWhenTheAgentIsOutOfReach() {
         var asker = kit.<DriftReport>createTestProbe();
-        supervisor.tell(new NodeSupervisor.FindDrift(List.of(), asker.getRef()));
+        supervisor.tell(new NodeCommand.FindDrift(List.of(), asker.getRef()));
         assertThat(asker.receiveMessage().problem()).isPresent();
 
         attached(1);
-        supervisor.tell(new NodeSupervisor.FindDrift(List.of(), asker.getRef()));
+        supervisor.tell(new NodeCommand.FindDrift(List.of(), asker.getRef()));
         Eventually.asserting(LIMIT, () -> assertThat(link(1).sent).containsExactly(new ToAgent.FindDrift(1, Optional.empty())));
         var found = new DriftReport(List.of("role app: CREATE ROLE"), Optional.empty());
         link(1).say(new FromAgent.DriftFound(1, found));
         asker.expectMessage(found);
 
-        supervisor.tell(new NodeSupervisor.FindDrift(List.of(), asker.getRef()));
+        supervisor.tell(new NodeCommand.FindDrift(List.of(), asker.getRef()));
         Eventually.asserting(LIMIT, () -> assertThat(link(1).sent).hasSize(2));
         lost(1, Reach.HOST_UNREACHABLE);
         assertThat(asker.receiveMessage().problem()).isPresent();
@@ -159,7 +159,7 @@ class NodeSupervisorTest {
 
     @Test
     void saysTheAssignmentAgainOnRequest() {
-        supervisor.tell(new NodeSupervisor.Assign(REST));
+        supervisor.tell(new NodeCommand.Assign(REST));
         attached(1);
         link(1).say(new FromAgent.AssignmentRequested());
         reported(1);
@@ -302,7 +302,7 @@ class NodeSupervisorTest {
                 ClusterSettings.defaults(),
                 List.of(),
                 Timings.of(Duration.ofSeconds(60)).lease());
-        supervisor.tell(new NodeSupervisor.Configure(changed));
+        supervisor.tell(new NodeCommand.Configure(changed));
         Eventually.asserting(LIMIT, () -> assertThat(link(1).configured).containsExactly(changed));
     }
 
@@ -315,7 +315,7 @@ class NodeSupervisorTest {
                 List.of(),
                 Timings.of(Duration.ofSeconds(60)).lease());
         link(1);
-        supervisor.tell(new NodeSupervisor.Configure(changed));
+        supervisor.tell(new NodeCommand.Configure(changed));
         attached(1);
         assertThat(link(1).configured).containsExactly(changed);
     }
@@ -323,16 +323,16 @@ class NodeSupervisorTest {
     @Test
     void followsANodeToItsNewAddress() {
         attached(1);
-        supervisor.tell(new NodeSupervisor.Configure(profile("10.0.0.2")));
+        supervisor.tell(new NodeCommand.Configure(profile("10.0.0.2")));
         assertThat(link(2).opened.address()).isEqualTo(new NodeAddress("10.0.0.2"));
         assertThat(link(1).closed).isTrue();
     }
 
     @Test
     void fencesWithoutALinkThatCouldStartTheAgentAgain() {
-        supervisor.tell(new NodeSupervisor.Assign(REST));
+        supervisor.tell(new NodeCommand.Assign(REST));
         attached(1);
-        supervisor.tell(new NodeSupervisor.Fence());
+        supervisor.tell(new NodeCommand.Fence());
         Eventually.within(LIMIT, () -> world.fences.size() == 1);
         assertThat(link(1).closed).isTrue();
         assertThat(world.links).hasSize(1);
@@ -345,7 +345,7 @@ class NodeSupervisorTest {
 
     @Test
     void anUnknownEndOfAFenceIsToldAsThat() {
-        supervisor.tell(new NodeSupervisor.Fence());
+        supervisor.tell(new NodeCommand.Fence());
         Eventually.within(LIMIT, () -> world.fences.size() == 1);
         world.fences.getFirst().accept(new FenceOutcome.TimedOut());
         parent.expectMessage(new NodeNews.FenceEnded(INSTANCE, new FenceOutcome.TimedOut()));
@@ -354,7 +354,7 @@ class NodeSupervisorTest {
     @Test
     void stopClosesTheLinkAndLeavesTheAgent() {
         attached(1);
-        supervisor.tell(new NodeSupervisor.Stop(false));
+        supervisor.tell(new NodeCommand.Stop(false));
         parent.expectTerminated(supervisor);
         assertThat(link(1).closed).isTrue();
         assertThat(link(1).sent).isEmpty();
@@ -363,7 +363,7 @@ class NodeSupervisorTest {
     @Test
     void stopMayRetireTheAgent() {
         attached(1);
-        supervisor.tell(new NodeSupervisor.Stop(true));
+        supervisor.tell(new NodeCommand.Stop(true));
         parent.expectTerminated(supervisor);
         assertThat(link(1).sent).containsExactly(new ToAgent.Retire(false));
         assertThat(link(1).closed).isTrue();
