@@ -56,7 +56,7 @@ final class BackupRisk {
                         "backup-old",
                         "the newest backup is %s old".formatted(Amounts.duration(Duration.between(end, now))))));
         BackupCopies.of(view, now).ifPresent(copies -> findings.addAll(ofCopies(copies, declared.get(), own, now)));
-        return findings;
+        return List.copyOf(findings);
     }
 
     private static List<Risk.Finding> ofCopies(

@@ -73,6 +73,6 @@ record DurabilityRisk(Optional<DurabilityReport> report) {
             notes.add("the unlogged tables of these databases are not known: "
                     + known.unsurveyed().words());
         }
-        return notes;
+        return List.copyOf(notes);
     }
 }

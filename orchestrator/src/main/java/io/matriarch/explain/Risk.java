@@ -51,39 +51,6 @@ public record Risk(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BackupCopies> backupCopies)
         implements RiskBuilder.With {
 
-    /** Without a drill and another site. */
-    public Risk(
-            String cluster,
-            String level,
-            Optional<String> primary,
-            Optional<String> successor,
-            List<String> ties,
-            Optional<Double> outageSeconds,
-            Optional<Long> lossBytes,
-            Optional<Long> lossAtMostBytes,
-            Optional<Long> rtoSeconds,
-            Optional<Long> rpoBytes,
-            List<Finding> findings,
-            List<DecisionReport.Candidate> candidates) {
-        this(
-                cluster,
-                level,
-                primary,
-                successor,
-                ties,
-                outageSeconds,
-                lossBytes,
-                lossAtMostBytes,
-                rtoSeconds,
-                rpoBytes,
-                findings,
-                candidates,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
-    }
-
     /**
      * The last drill that passed.
      *
@@ -131,24 +98,14 @@ public record Risk(
                 Optional.empty(),
                 Optional.empty(),
                 List.of(Finding.warning("not-observed", why)),
-                List.of());
+                List.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Of a cluster about which nothing else can be said now. */
     Risk despite(Finding known) {
-        return new Risk(
-                cluster,
-                known.severity(),
-                primary,
-                successor,
-                ties,
-                outageSeconds,
-                lossBytes,
-                lossAtMostBytes,
-                rtoSeconds,
-                rpoBytes,
-                Stream.concat(Stream.of(known), findings.stream()).toList(),
-                candidates);
+        return with().level(known.severity())
+                .findings(Stream.concat(Stream.of(known), findings.stream()).toList())
+                .build();
     }
 
     /** The same without the verdicts. */

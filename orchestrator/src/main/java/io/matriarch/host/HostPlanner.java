@@ -1,5 +1,6 @@
 package io.matriarch.host;
 
+import com.google.common.hash.Hashing;
 import io.matriarch.host.internal.survey.Findings;
 import io.matriarch.host.internal.survey.HostFacts;
 import io.matriarch.host.internal.survey.HostSpec.Instance;
@@ -225,11 +226,6 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
     }
 
     static String sha256(String text) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException required) {
-            throw new IllegalStateException(required);
-        }
+        return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString();
     }
 }

@@ -37,71 +37,6 @@ public record NodeProfile(
         Optional<PasswordRotation.Step> rotation,
         Optional<List<Schedule>> schedules) {
 
-    /** Without scheduled operations. */
-    public NodeProfile(
-            InstanceId instance,
-            NodeAddress address,
-            ClusterSettings settings,
-            List<Member> members,
-            LeaseTimings lease,
-            Optional<SystemIdentifier> former,
-            boolean paused,
-            boolean handsOff,
-            Optional<Instant> replacesUntil,
-            Optional<PasswordRotation.Step> rotation) {
-        this(
-                instance,
-                address,
-                settings,
-                members,
-                lease,
-                former,
-                paused,
-                handsOff,
-                replacesUntil,
-                rotation,
-                Optional.empty());
-    }
-
-    /** Of a cluster whose passwords were never rotated. */
-    public NodeProfile(
-            InstanceId instance,
-            NodeAddress address,
-            ClusterSettings settings,
-            List<Member> members,
-            LeaseTimings lease,
-            Optional<SystemIdentifier> former,
-            boolean paused,
-            boolean handsOff,
-            Optional<Instant> replacesUntil) {
-        this(instance, address, settings, members, lease, former, paused, handsOff, replacesUntil, Optional.empty());
-    }
-
-    /** Of a cluster that was never adopted. */
-    public NodeProfile(
-            InstanceId instance,
-            NodeAddress address,
-            ClusterSettings settings,
-            List<Member> members,
-            LeaseTimings lease,
-            Optional<SystemIdentifier> former,
-            boolean paused,
-            boolean handsOff) {
-        this(instance, address, settings, members, lease, former, paused, handsOff, Optional.empty());
-    }
-
-    /** Outside a pause with hands off. */
-    public NodeProfile(
-            InstanceId instance,
-            NodeAddress address,
-            ClusterSettings settings,
-            List<Member> members,
-            LeaseTimings lease,
-            Optional<SystemIdentifier> former,
-            boolean paused) {
-        this(instance, address, settings, members, lease, former, paused, false);
-    }
-
     public NodeProfile {
         members = List.copyOf(members);
     }
@@ -113,7 +48,7 @@ public record NodeProfile(
             ClusterSettings settings,
             List<Member> members,
             LeaseTimings lease) {
-        this(instance, address, settings, members, lease, Optional.empty(), false);
+        this(instance, address, settings, members, lease, Optional.empty(), false, false, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /**

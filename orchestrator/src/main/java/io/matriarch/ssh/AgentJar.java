@@ -1,6 +1,9 @@
 package io.matriarch.ssh;
 
+import com.google.common.hash.Hashing;
+import com.google.common.hash.HashingInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,14 +25,11 @@ record AgentJar(Path file, long bytes, String sha256) {
      * @throws UncheckedIOException when it cannot be read
      */
     static AgentJar of(Path file) {
-        try (var in = new DigestInputStream(Files.newInputStream(file), MessageDigest.getInstance("SHA-256"))) {
-            var bytes = in.transferTo(java.io.OutputStream.nullOutputStream());
-            return new AgentJar(
-                    file, bytes, HexFormat.of().formatHex(in.getMessageDigest().digest()));
+        try (var in = new HashingInputStream(Hashing.sha256(), Files.newInputStream(file))) {
+            var bytes = in.transferTo(OutputStream.nullOutputStream());
+            return new AgentJar(file, bytes, in.hash().toString());
         } catch (IOException unreadable) {
             throw new UncheckedIOException(file + " cannot be read", unreadable);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
         }
     }
 

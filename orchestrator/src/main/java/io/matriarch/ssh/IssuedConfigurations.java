@@ -1,5 +1,6 @@
 package io.matriarch.ssh;
 
+import com.google.common.hash.Hashing;
 import io.matriarch.json.ProtocolJson;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretNames;
@@ -43,7 +44,7 @@ final class IssuedConfigurations {
      * @param removed makes it a new issue, so that an older journal does not start a removed instance again
      */
     AgentConfig issue(AgentConfig config, NodeProfile profile, boolean removed) {
-        var digest = digest(ProtocolJson.write(config) + removed);
+        var digest = Hashing.sha256().hashString(ProtocolJson.write(config) + removed, StandardCharsets.UTF_8).toString();
         var last = last(config.instance());
         if (last.isPresent() && last.get().digest().equals(digest)) {
             return config.issued(last.get().at());
@@ -64,14 +65,5 @@ final class IssuedConfigurations {
                 .map(record -> record.value().split(" ", -1))
                 .filter(fields -> fields.length == 2)
                 .map(fields -> new Issue(Instant.parse(fields[0]), fields[1]));
-    }
-
-    private static String digest(String text) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException("every Java runtime has SHA-256", missing);
-        }
     }
 }

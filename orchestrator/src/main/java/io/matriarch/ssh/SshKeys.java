@@ -1,5 +1,6 @@
 package io.matriarch.ssh;
 
+import com.google.common.hash.Hashing;
 import com.hierynomus.sshj.userauth.agent.AgentProxy;
 import com.hierynomus.sshj.userauth.agent.UnixSocketAgentConnection;
 import com.hierynomus.sshj.userauth.certificate.Certificate;
@@ -116,12 +117,8 @@ public final class SshKeys {
     /** As {@code ssh-keygen -l} prints it, which for a certificate is that of its key. */
     static String fingerprint(PublicKey shown) {
         var key = shown instanceof Certificate<?> certificate ? certificate.getKey() : shown;
-        try {
-            var digest = MessageDigest.getInstance("SHA-256").digest(blob(key));
-            return "SHA256:" + Base64.getEncoder().withoutPadding().encodeToString(digest);
-        } catch (NoSuchAlgorithmException required) {
-            throw new IllegalStateException(required);
-        }
+        var digest = Hashing.sha256().hashBytes(blob(key)).asBytes();
+        return "SHA256:" + Base64.getEncoder().withoutPadding().encodeToString(digest);
     }
 
     private static byte[] blob(PublicKey key) {

@@ -36,28 +36,6 @@ public record SshSettings(
                 keepAliveEvery.toSeconds() > 0, "keepalives every %s: at least a second is needed", keepAliveEvery);
     }
 
-    /** With an unencrypted key file and no jump host. */
-    public SshSettings(
-            String user,
-            int port,
-            Path identityFile,
-            Path knownHostsFile,
-            Duration connectPatience,
-            Duration callPatience,
-            Duration helloPatience,
-            Duration keepAliveEvery) {
-        this(
-                user,
-                port,
-                identityFile,
-                knownHostsFile,
-                connectPatience,
-                callPatience,
-                helloPatience,
-                keepAliveEvery,
-                SshAccess.PLAIN);
-    }
-
     /** With patience that suits a data centre. */
     public static SshSettings of(String user, int port, Path identityFile, Path knownHostsFile) {
         return new SshSettings(
@@ -68,6 +46,7 @@ public record SshSettings(
                 Duration.ofSeconds(4),
                 Duration.ofSeconds(15),
                 Duration.ofSeconds(20),
-                Duration.ofSeconds(1));
+                Duration.ofSeconds(1),
+                SshAccess.PLAIN);
     }
 }

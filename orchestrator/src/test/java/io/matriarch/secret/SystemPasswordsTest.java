@@ -137,6 +137,7 @@ class SystemPasswordsTest {
                 false,
                 false,
                 Optional.empty(),
-                Optional.of(new Step(new OperationId(operation), List.of(MetricsSpec.ROLE.name()), switched)));
+                Optional.of(new Step(new OperationId(operation), List.of(MetricsSpec.ROLE.name()), switched)),
+                Optional.empty());
     }
 }

@@ -57,7 +57,8 @@ class AgentChannelIT {
     /** Without keepalives: sshj fails a write that waits for a key exchange if the next one begins before the writer wakes. */
     private void connect() throws Exception {
         var settings = new SshSettings(
-                sshd.user(), sshd.port(), sshd.identityFile(), sshd.knownHostsFile(), LIMIT, NEVER, LIMIT, NEVER);
+                sshd.user(), sshd.port(), sshd.identityFile(), sshd.knownHostsFile(), LIMIT, NEVER, LIMIT, NEVER,
+                SshAccess.PLAIN);
         var route = new SshRoute(TestSshd.ADDRESS, sshd.port(), sshd.user(), List.of());
         session = SshSession.connect(settings, route, threads);
         var path = sshd.nodes().resolve("agent.sock");

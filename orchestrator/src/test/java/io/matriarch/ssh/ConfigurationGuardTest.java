@@ -120,7 +120,9 @@ final class ConfigurationGuardTest {
                 Optional.empty(),
                 false,
                 false,
-                Optional.of(now));
+                Optional.of(now),
+                Optional.empty(),
+                Optional.empty());
 
         assertThat(finding(empty).toString()).contains("other system passwords").doesNotContain("only on the hosts");
         assertThat(empty.guard().allows(adopted, ASSIGN)).isTrue();

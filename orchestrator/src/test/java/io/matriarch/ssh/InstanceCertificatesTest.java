@@ -292,6 +292,8 @@ final class InstanceCertificatesTest {
                 Optional.empty(),
                 false,
                 false,
-                adopted);
+                adopted,
+                Optional.empty(),
+                Optional.empty());
     }
 }

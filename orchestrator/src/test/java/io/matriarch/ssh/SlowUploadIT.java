@@ -24,7 +24,8 @@ class SlowUploadIT {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 var sshd = TestSshd.start()) {
             var settings = new SshSettings(
-                    sshd.user(), sshd.port(), sshd.identityFile(), sshd.knownHostsFile(), LIMIT, LIMIT, LIMIT, LIMIT);
+                    sshd.user(), sshd.port(), sshd.identityFile(), sshd.knownHostsFile(), LIMIT, LIMIT, LIMIT, LIMIT,
+                SshAccess.PLAIN);
             var route = new SshRoute(TestSshd.ADDRESS, sshd.port(), sshd.user(), List.of());
             var session = SshSession.connect(settings, route, threads);
             try {

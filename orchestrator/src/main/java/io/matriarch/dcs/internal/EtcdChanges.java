@@ -184,7 +184,7 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
         if (!survey.verified().equals(move.to())) {
             findings.add(new Notice(survey.obstacle()));
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     /** Asks the admission table ahead of the cluster, so that a dry run shows a refusal and the inventory is refused whole. */

@@ -1,5 +1,6 @@
 package io.matriarch.host.internal.etcd;
 
+import com.google.common.hash.Hashing;
 import io.matriarch.host.Finding;
 import io.matriarch.host.internal.etcd.EtcdCertificates.Member;
 import io.matriarch.host.internal.survey.Findings;
@@ -109,13 +110,8 @@ public record EtcdLogins(EtcdCertificates certificates, LoginFiles files) {
 
     /** patronictl's password derives from the CA's key, so that every run and every member arrive at the same one. */
     private static Secret password(CertificateAuthority authority) {
-        try {
-            var text = (EtcdUsers.PATRONICTL + authority.keyPem().value()).getBytes(StandardCharsets.UTF_8);
-            return new Secret(HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text)));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
-        }
+        var text = EtcdUsers.PATRONICTL + authority.keyPem().value();
+        return new Secret(Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString());
     }
 
     private EtcdAccess.Identity identity(String user, CertificateAuthority authority) {

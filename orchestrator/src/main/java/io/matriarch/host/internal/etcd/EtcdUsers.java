@@ -138,7 +138,7 @@ record EtcdUsers(
                 .distinct()
                 .forEach(login -> users.add(new User(
                         login.user(), login.prefixes(), "confined to " + String.join(" and ", login.prefixes()))));
-        return users;
+        return List.copyOf(users);
     }
 
     /** For {@code doctor}. */
