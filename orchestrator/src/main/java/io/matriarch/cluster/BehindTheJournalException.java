@@ -3,7 +3,10 @@ package io.matriarch.cluster;
 import io.matriarch.protocol.id.ClusterName;
 import java.io.Serial;
 
-/** Another copy of the cluster's actor has written to its journal, or the journal has lost events: this one has to recover before it goes on. */
+/**
+ * Another copy of the cluster actor has written to the journal, or the journal has lost events. This actor has to
+ * recover before it continues.
+ */
 final class BehindTheJournalException extends RuntimeException {
 
     @Serial

@@ -17,31 +17,37 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The way to the clusters for HTTP and whoever else asks from outside the actors. */
+/** Access to the cluster actors for the HTTP API and other callers outside the actor system. */
 public interface ClusterGateway {
 
     /** Carries out a command, or refuses it; fails with a TimeoutException when the cluster does not answer. */
     CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command);
 
-    /** The same for a caller, who is recorded with the command's events and waits only for the time that is {@code left}. No command begins after that. */
+    /**
+     * The same for a caller that is recorded with the command's events and waits only for the time {@code left}. The
+     * command does not start after that.
+     */
     CompletionStage<CommandAnswer> execute(
             ClusterName cluster, ClusterCommand command, Attribution by, Supplier<Duration> left);
 
-    /** A cluster as it is now; empty when there is none of that name. */
+    /** The current view of a cluster; empty if there is none of that name. */
     CompletionStage<Optional<ClusterView>> view(ClusterName cluster);
 
-    /** What of the inside of the leader somebody has changed by hand, with the OIDs of those of {@code drops} that exist; says so when it cannot be asked in time. */
+    /**
+     * The roles, databases and privileges on the primary that differ from the declared ones, with the OIDs of those of
+     * {@code drops} that exist. A timeout gives an "unknown" report.
+     */
     CompletionStage<DriftReport> drift(ClusterName cluster, List<CatalogObject> drops);
 
     /**
-     * The backup repositories of one host; says so when it cannot be asked in time.
+     * The contents of one host's backup repositories. A timeout gives an "unknown" catalog.
      *
-     * @param archivesFirst whether a primary is to archive its current WAL segment before
+     * @param archivesFirst whether a primary first archives its current WAL segment
      * @param query present if it is read for one restore
      */
     CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query);
 
-    /** Has the poolers of one member renew their server connections; says so when it does not confirm that in time. */
+    /** Has PgBouncer on one member renew its server connections. A timeout gives an "unknown" answer. */
     CompletionStage<Reconnection> reconnect(InstanceId instance);
 
     /** All managed clusters, by name; fails when one does not answer. */
@@ -50,6 +56,6 @@ public interface ClusterGateway {
     /** The same with the removed clusters, whose data may still be on their hosts. */
     CompletionStage<List<ClusterView>> allWithRemoved();
 
-    /** Every cluster that has been heard of, and the answer of each for itself; empty from one that is managed no longer. */
+    /** Every cluster in the journal, each with its own answer, which is empty if the cluster is not managed. */
     CompletionStage<SortedMap<ClusterName, CompletionStage<Optional<ClusterView>>>> each();
 }

@@ -12,14 +12,14 @@ import java.util.function.LongFunction;
 import org.slf4j.Logger;
 
 /**
- * What one command asks of a cluster's actor: events to persist, and then an answer.
+ * The result of deciding a command: events to persist, and then an answer.
  *
  * @param isAccepted false for a refusal and for a dry run
- * @param answer by the sequence number of the cluster's last event
+ * @param answer takes the sequence number of the cluster's last event
  */
 record CommandTurn(boolean isAccepted, List<ClusterEvent> events, LongFunction<CommandAnswer> answer) {
 
-    /** For a reason that is not the cluster's, and so is not recorded. */
+    /** A refusal that is not about the cluster's state, and so is not recorded. */
     static CommandTurn refusing(Refusal refusal) {
         return new CommandTurn(false, List.of(), _ -> new CommandAnswer.Refused(refusal));
     }

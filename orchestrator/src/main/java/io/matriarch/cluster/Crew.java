@@ -47,18 +47,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The supervisors of a cluster's instances: started and stopped as the state has instances, and told what has changed for them
- * since they were last told. Part of the actor: not to be touched from anywhere else.
+ * The supervisors of a cluster's instances. It starts and stops them to match the state, and sends each the orders that
+ * have changed. Only the cluster actor's thread may call it.
  */
 final class Crew {
 
-    /** A host that says at once that it cannot be done is not asked over and over. */
+    /** Limits the retries on a host where fencing fails at once. */
     private static final Duration FENCE_AGAIN_AFTER = Duration.ofSeconds(1);
 
-    /** Each fence cuts short the start of an agent, which would end the server as well, and no write waits for this one. */
+    /**
+     * Longer, because no write waits for this fence, and each attempt interrupts the start of an agent that would stop
+     * the server too.
+     */
     private static final Duration FENCE_DEPOSED_AGAIN_AFTER = Duration.ofSeconds(30);
 
-    /** An agent that has not read by then what is declared may have heard something older since. */
+    /** An agent that does not report the declared parameters by then may have received an older configuration since. */
     private static final Duration REMIND_AFTER = Duration.ofSeconds(5);
 
     private final ActorContext<ClusterActor.Message> context;
@@ -70,7 +73,7 @@ final class Crew {
     private final Map<InstanceId, ToAgent.Perform> works = new TreeMap<>();
     private final Map<InstanceId, ToAgent> relayed = new TreeMap<>();
     private final Set<InstanceId> fencing = new LinkedHashSet<>();
-    /** When a fence failed last; by the wall clock, which may be set back: then nothing is waited for. */
+    /** When each fence last failed, by the wall clock. If the clock is set back, the retry does not wait. */
     private final Map<InstanceId, Instant> fenceFailures = new TreeMap<>();
 
     private final Map<InstanceId, Instant> reminded = new TreeMap<>();
@@ -88,7 +91,7 @@ final class Crew {
         this.ear = ear;
     }
 
-    /** Keeps a supervisor for each instance, and tells them no assignment or task yet. */
+    /** Keeps a supervisor for each instance, but sends no assignment or task. */
     @SuppressWarnings("ReferenceEquality") // as in direct
     void connect(ClusterState state) {
         if (state != directed) {
@@ -97,9 +100,11 @@ final class Crew {
         }
     }
 
-    /** Brings all supervisors in line with the state. Called with every tick and every report, mostly with the state of before. */
+    /**
+     * Brings all supervisors in line with the state. Called for every tick and report, mostly with an unchanged state.
+     */
     @SuppressWarnings(
-            "ReferenceEquality") // an equal state that is another object is looked at again, which does no harm
+            "ReferenceEquality") // an equal copy of the state is only processed again, which is harmless
     void direct(ClusterState state, Observations seen, Instant now) {
         if (state != directed || JournalGap.doubtsLeader(state, seen, now)) {
             connect(state);
@@ -125,7 +130,7 @@ final class Crew {
         Appeals.messages(state, seen).forEach(this::relay);
     }
 
-    /** Another orchestrator, which did not know yet what is declared now, may have had the last word. */
+    /** Another orchestrator with an older declaration may have configured the agent last. */
     private void remind(Observations seen, Rollout rollout, Instant now) {
         profiles.forEach((id, profile) -> {
             var last = reminded.getOrDefault(id, rollout.lastStepAt());
@@ -141,7 +146,7 @@ final class Crew {
         });
     }
 
-    /** Whatever gets lost is soon out of date: the next of its kind is another message. */
+    /** A lost message is not repeated, because the next one replaces it soon. */
     private void relay(InstanceId id, ToAgent message) {
         if (supervisors.containsKey(id) && !message.equals(relayed.put(id, message))) {
             tell(id, new NodeCommand.Relay(message));
@@ -184,7 +189,7 @@ final class Crew {
             tell(id, new NodeCommand.Configure(profile));
         }
         if (!before.flatMap(NodeProfile::replacesUntil).equals(profile.replacesUntil())) {
-            // The supervisor drops what it was told before an adoption.
+            // The supervisor drops the orders that it received before an adoption.
             assignments.remove(id);
             works.remove(id);
         }
@@ -205,7 +210,7 @@ final class Crew {
                 state.settings().declared(NamedSetting.REST_USER).flatMap(_ -> state.schedules()));
     }
 
-    /** Returns whether nobody has to be told later. */
+    /** Returns false if some assignment is held back and has to be sent later. */
     private boolean assign(ClusterState state, Observations seen, Instant now) {
         return switch (state.lifecycle()) {
             case MANAGED, LEAVING -> {
@@ -219,7 +224,7 @@ final class Crew {
         };
     }
 
-    /** Who is to let go comes first, then who is to lead: all others wait for these. */
+    /** The old primary comes first and its successor next, because all other instances wait for these two. */
     private static Set<InstanceId> byUrgency(ClusterState state) {
         var ids = new LinkedHashSet<InstanceId>();
         state.change().ifPresent(change -> {
@@ -230,7 +235,7 @@ final class Crew {
         return ids;
     }
 
-    /** Returns whether it has been told all that the state says. */
+    /** Returns whether the instance has received its final assignment for this state. */
     private boolean assign(ClusterState state, Observations seen, InstanceId id, Instant now) {
         var wanted = Assignments.of(state, id);
         if (state.isOutdated()) {
@@ -253,7 +258,7 @@ final class Crew {
         return next.equals(wanted.get());
     }
 
-    /** The next direction gives the order again. */
+    /** The next call of {@link #direct} sends the assignment again. */
     void withdrawLead() {
         for (var id : List.copyOf(assignments.keySet())) {
             if (assignments.get(id) instanceof Assignment.Lead) {
@@ -264,7 +269,7 @@ final class Crew {
         }
     }
 
-    /** Depends on what was seen, too. */
+    /** Unlike an assignment, a task also depends on the observations. */
     private void assignWork(ClusterState state, Observations seen, InstanceState instance) {
         var id = instance.id();
         if (fencing.contains(id)) {
@@ -278,7 +283,7 @@ final class Crew {
                             .ifPresent(cancel -> tell(id, new NodeCommand.Relay(cancel)));
                 });
         Directives.work(state, seen, instance)
-                // An agent rejects work of an epoch whose assignment is still held back.
+                // An agent rejects a task of an epoch whose assignment is still held back.
                 .filter(work -> Optional.ofNullable(assignments.get(id))
                         .map(Assignment::epoch)
                         .equals(Optional.of(work.epoch())))
@@ -300,9 +305,9 @@ final class Crew {
     }
 
     /**
-     * A supervisor has ended; the next direction replaces it.
+     * A supervisor has ended. The next call of {@link #direct} replaces it.
      *
-     * @return whether it was not dismissed, but fell over something
+     * @return whether it has crashed, as opposed to having been stopped
      */
     boolean lost(InstanceId id, ActorRef<NodeCommand> supervisor) {
         if (!supervisor.equals(supervisors.get(id))) {
@@ -329,7 +334,10 @@ final class Crew {
         fenceFailures.remove(id);
     }
 
-    /** Has all agents told again what is declared, with the next direction; a leader then checks its slots and Matriarch's own roles. */
+    /**
+     * Makes the next call of {@link #direct} send every agent its configuration again. A primary then checks its slots
+     * and Matriarch's own roles.
+     */
     void remindOfDeclaration() {
         profiles.clear();
         directed = null;
@@ -379,12 +387,12 @@ final class Crew {
         supervisors.values().forEach(supervisor -> supervisor.tell(new NodeCommand.RequestReport()));
     }
 
-    /** Kills PostgreSQL of {@code id} over SSH; once at a time, and not at once again when that has just failed. */
+    /** Kills PostgreSQL on {@code id} over SSH, unless a fence is running there or has just failed. */
     void fence(InstanceId id, Instant now) {
         fence(id, now, FENCE_AGAIN_AFTER);
     }
 
-    /** As {@link #fence}, of one that has been replaced already. */
+    /** As {@link #fence}, for a primary that has already been replaced. */
     void fenceDeposed(InstanceId id, Instant now) {
         fence(id, now, FENCE_DEPOSED_AGAIN_AFTER);
     }
@@ -398,7 +406,7 @@ final class Crew {
         }
     }
 
-    /** After a fence the supervisor has forgotten what it was told. */
+    /** A fence makes the supervisor drop its assignment and tasks. */
     void fenceEnded(InstanceId id, FenceOutcome outcome, Instant now) {
         switch (outcome) {
             case FenceOutcome.Fenced _ -> fenceFailures.remove(id);

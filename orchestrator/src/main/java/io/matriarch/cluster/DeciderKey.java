@@ -41,7 +41,7 @@ final class DeciderKey {
     private static final Duration PATIENCE = WatchRule.PATIENCE;
     private static final Duration RETRY = Duration.ofMillis(200);
 
-    /** Of so many renewals one reads the key, which another orchestrator or a person may have changed. */
+    /** One in this many renewals also reads the key, which another orchestrator or an operator may have changed. */
     private static final int READ_EVERY = 10;
 
     private static final Duration PAUSE_PATIENCE = Duration.ofSeconds(3);
@@ -76,7 +76,7 @@ final class DeciderKey {
     private Optional<Page> page = Optional.empty();
     private Optional<Long> endedAt = Optional.empty();
     private Optional<Turn> lastTurn = Optional.empty();
-    /** When the actor went on after it had not run for longer than a stall may last. */
+    /** When the actor resumed after a stall longer than {@link Timings#tolerance}. */
     private Optional<Long> resumedAt = Optional.empty();
 
     private Optional<Long> journalCheckedAt = Optional.empty();
@@ -85,9 +85,9 @@ final class DeciderKey {
 
     private long baseRevision;
     private long baseSeenAt;
-    /** Of the last state that this actor has stored. */
+    /** The sequence number of the last state that this actor has stored. */
     private long storedSequence;
-    /** Of etcd and the agents. */
+    /** The highest epoch that etcd or an agent has reported. */
     private Epoch highestSeen = Epoch.NONE;
 
     private long highestSeenAt;
@@ -96,7 +96,7 @@ final class DeciderKey {
     private boolean hasHeld;
     private boolean calling;
 
-    /** @param inActor runs a step in the actor's turn, after which the actor reacts */
+    /** @param inActor runs a step on the actor's thread, after which the actor reacts */
     DeciderKey(EtcdCaller.Source source, ClusterState state, Ticker ticker, Consumer<Runnable> inActor) {
         var settings = state.settings();
         this.etcd = source.of(state.name(), settings);
@@ -186,8 +186,8 @@ final class DeciderKey {
     }
 
     /**
-     * An orchestrator that hears no agent cannot decide anything, and holds the key only to store what a command has changed. One whose journal
-     * is outdated would replace a better state.
+     * An orchestrator without reports from any agent cannot decide, and holds the key only to store what a command has
+     * changed. One with an outdated journal would overwrite a newer state.
      */
     private boolean isWanted(ClusterState state, Observations seen) {
         var hears = seen.nodes().values().stream().anyMatch(node -> node.word().isPresent());
@@ -206,14 +206,14 @@ final class DeciderKey {
         return view.holder().isEmpty() || view.agent().isPresent() || !hasHeld || theirs < sequence;
     }
 
-    /** After a pause of this process, what the actor knows is old until its supervisors have reconnected. */
+    /** After a stall of this process, the observations are out of date until the supervisors have reconnected. */
     private boolean isCatchingUp(ClusterState state) {
         return resumedAt
                 .filter(at -> !isOlder(at, Timings.of(state.settings()).silence()))
                 .isPresent();
     }
 
-    /** An agent that decides is left to it until this orchestrator hears every member, or has had time to. */
+    /** An agent keeps the key until this orchestrator has reports from every member, or has had time to get them. */
     private boolean mayReplaceAgent(ClusterState state, Observations seen, Instant now) {
         return !isStored(commandedAt)
                 || state.instances().keySet().stream()
@@ -261,8 +261,8 @@ final class DeciderKey {
         }
         var view = reading.get().view();
         var isUnexplained = state.epoch().isBefore(highestSeen) && reading.get().sentAt() - highestSeenAt < 0;
-        // Once agents have decided, they go on doing so until the key is taken back. A journal that is outdated has to
-        // find that out.
+        // Once agents have decided, they continue until the key is taken back. An outdated journal is exempt, so that
+        // it can record that it is outdated.
         return isUnexplained
                 || (isAhead(view, state) && isWanted(state, seen))
                 || unimported(state, sequence, view) > 0
@@ -292,7 +292,7 @@ final class DeciderKey {
     /** Whether agents may be told of the leader change in {@code state}: etcd has reserved its epoch for it. */
     boolean isReserved(ClusterState state) {
         if (isOffline(state)) {
-            // From then on agents decide nothing.
+            // Agents decide nothing once etcd has an offline state.
             return stored.filter(DeciderKey::isOffline).map(ClusterState::epoch).equals(Optional.of(state.epoch()));
         }
         return state.change().isEmpty()
@@ -308,13 +308,16 @@ final class DeciderKey {
         return storedSequence >= sequence;
     }
 
-    /** While agents decide, the state here may be outdated: only commands that do not depend on who leads are accepted. */
+    /**
+     * While agents decide, the state here may be outdated, so only commands that do not depend on which instance is
+     * primary are accepted.
+     */
     Optional<Refusal> refusal(ClusterState state, long sequence, Observations seen, ClusterCommand command) {
         var isSafe = command instanceof ClusterCommand.Pause
                 || command instanceof ClusterCommand.Resume
                 || Requested.of(command) == Requested.APPLY;
-        // After a short stall the command is still taken: a leader change that it starts has to be stored before
-        // anybody is told.
+        // After a short stall the command is still accepted, because a leader change has to be stored in etcd before
+        // any agent hears of it.
         var isRecent = isHeld() && !isOlder(lease.orElseThrow().renewedAt(), tolerance(state));
         return isSafe || isRecent || !isBehindAgents(state, sequence, seen)
                 ? Optional.empty()
@@ -372,7 +375,7 @@ final class DeciderKey {
         return isConfirmed(state) && isStored(sequence) && pauses.isEmpty() && page.isEmpty();
     }
 
-    /** Gives the key up, if it is held. */
+    /** Releases the key if it is held. */
     void release() {
         lease.ifPresent(held -> etcd.call(DeciderProtocol.release(held.id()), PATIENCE, _ -> {}));
         lease = Optional.empty();

@@ -16,14 +16,14 @@ final class Drivers {
     private final EtcdMoveDriver etcdMoves;
     private final SiteCourier courier;
 
-    /** @param inActor runs a step in the actor's turn */
+    /** @param inActor runs a step on the actor's thread */
     Drivers(Surroundings surroundings, SiteCourier.Clusters others, Consumer<Runnable> inActor) {
         handovers = new HandoverDriver(surroundings.handovers(), inActor);
         etcdMoves = new EtcdMoveDriver(inActor);
         courier = new SiteCourier(others, inActor);
     }
 
-    /** Present if it takes the place of every other reaction. */
+    /** Present if it replaces all other reactions. */
     Optional<Reaction> react(DecisionContext decision) {
         return courier.react(decision)
                 .or(() -> handovers.react(decision.state(), decision.seen(), decision.now(), decision.ids()));

@@ -18,10 +18,11 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in for the actor of an {@link Idleness idle} cluster, on the threads of the links and without a timer. It notes reports without news,
- * and with the leader's it renews the decider key. Anything else wakes the actor.
+ * Replaces the actor of an {@link Idleness idle} cluster, on the threads of the links and without a timer. It records
+ * reports that change nothing, and renews the decider key on those of the primary. Anything else wakes the actor.
  *
- * <p>From {@link #begin} to {@link #end} the actor leaves its observations and its {@link Loan} alone, and this object's lock guards them.
+ * <p>From {@link #begin} to {@link #end} the actor must not touch its observations or the objects in the {@link Loan};
+ * this object's lock guards them.
  */
 final class IdleWatch implements NewsListener {
 
@@ -49,19 +50,22 @@ final class IdleWatch implements NewsListener {
     private @Nullable Observations seen;
     private long sent;
 
-    /** An actor that is behind stamps a report late, so the observations do not show these. */
+    /**
+     * Instances whose report is overdue. The observations do not show that, because a busy actor timestamps reports
+     * late.
+     */
     private final Set<InstanceId> late = new HashSet<>();
 
-    /** @param actor gets each news with its number */
+    /** @param actor receives each supervisor's message with its number */
     IdleWatch(ObjLongConsumer<NodeNews> actor, Runnable wake) {
         this.actor = actor;
         this.wake = wake;
     }
 
     /**
-     * Takes over, unless news wait for the actor: a heartbeat would overtake them.
+     * Takes over, unless messages are waiting for the actor, which a heartbeat would overtake.
      *
-     * @param heard the number of the last news that the actor has handled
+     * @param heard the number of the last message that the actor has handled
      */
     synchronized boolean begin(Loan offered, Observations observations, long heard) {
         late.retainAll(offered.state().instances().keySet());
@@ -73,7 +77,7 @@ final class IdleWatch implements NewsListener {
         return true;
     }
 
-    /** Gives the observations back, if it had taken over. */
+    /** Returns the observations if it had taken over. */
     synchronized Optional<Observations> end() {
         var last = Optional.ofNullable(seen);
         loan = null;
@@ -81,7 +85,7 @@ final class IdleWatch implements NewsListener {
         return last;
     }
 
-    /** Lets the actor read what it has lent, or else its {@code own} observations. */
+    /** Lets the actor read the observations that are kept here, or else its {@code own}. */
     synchronized <T> T read(Observations own, Function<Observations, T> reader) {
         return reader.apply(seen == null ? own : seen);
     }
@@ -109,7 +113,7 @@ final class IdleWatch implements NewsListener {
             return false;
         }
         seen = next;
-        // A pause that ends in heartbeats still holds back a decision on the reports behind them.
+        // A stall that ends with heartbeats must still delay a decision on the reports behind them.
         var _ = lent.stall().isCatchingUp(now);
         if (lent.state().isLedBy(id)) {
             keep(lent, DecisionContext.preview(lent.state(), next, now));

@@ -6,13 +6,14 @@ import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 
 /**
- * Gives a supervisor the failure of the actor itself. Akka wraps it once for every message that had waited and is handled in the same go, and
- * a supervisor looks through one such wrapping only: behind two it does not know what it is there for, and the actor ends.
+ * Unwraps a {@link BehindTheJournalException} for Akka's supervision. Akka wraps a failure once for each stashed
+ * message that is being handled, but supervision removes only one wrapper. With two it would stop the actor instead of
+ * restarting it.
  */
 final class LooksThroughStash extends BehaviorInterceptor<Object, Object> {
 
     private LooksThroughStash() {
-        // Also what the journal says, which lets waiting messages go.
+        // Includes the journal's messages, which trigger the unstashing.
         super(Object.class);
     }
 

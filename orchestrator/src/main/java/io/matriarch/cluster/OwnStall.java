@@ -5,19 +5,19 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Notices that this process has stood still, as in a garbage collection or a paused machine. The reports of that time are still on their way
- * then, and a decision on the first of them would replace a primary that has long recovered.
+ * Detects that this process has stalled, as in a garbage collection or a paused VM. The reports of that time are still
+ * queued then, and a decision on the first of them would replace a primary that has long recovered.
  */
 final class OwnStall {
     /** The longest time between two ticks is 1 s. */
     private static final Duration NOTICEABLE = Duration.ofMillis(1500);
 
-    /** After a longer one, the timeouts that count what this orchestrator has watched begin again. */
+    /** After a longer stall, the timeouts that depend on this orchestrator's observations start again. */
     private static final Duration ABSENCE = Duration.ofSeconds(10);
 
     private static final Duration CATCHING_UP = Duration.ofMillis(100);
 
-    /** Under a load that lets the actor run only in short bursts, it must still come to decide. */
+    /** Under a load that lets the actor run only in short bursts, it must still get to decide. */
     private static final int MOST_IN_A_ROW = 3;
 
     private Instant ranAt = Instant.MAX;
@@ -51,7 +51,7 @@ final class OwnStall {
         return stalled;
     }
 
-    /** A write to the journal may take long, and the actor has its own way to catch up after that. */
+    /** A slow write to the journal is no reason to wait, because the actor catches up after each write anyway. */
     void wrote(Instant now) {
         isUnhandled |= ranAt.isBefore(now.minus(NOTICEABLE));
         ranAt = now;

@@ -43,8 +43,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Goes through crashes of leaders in thought, with agents that are made up. What a JVM does for the first time takes it many times as long as
- * later, and the first time would be when nobody can write. All decisions are pure functions, so nothing comes of it.
+ * Warms up the JVM by running the real decision code on simulated crashes of a primary. A first execution is many times
+ * slower than later ones, and would otherwise happen during an outage. The decisions are pure functions, so this has no
+ * effect.
  */
 public final class Rehearsal {
 
@@ -53,7 +54,7 @@ public final class Rehearsal {
     private static final Lsn END = new Lsn(1 << 24);
     private static final Duration STEP = Duration.ofMillis(100);
 
-    /** A crash takes a few steps; one that takes more would never end. */
+    /** A failover takes a few steps. This limit ends one that is stuck. */
     private static final int MOST_STEPS = 30;
 
     private final JournalCodec codec = new JournalCodec();
@@ -70,11 +71,11 @@ public final class Rehearsal {
     private Rehearsal() {}
 
     /**
-     * Takes some seconds of a processor the first time, in the calling thread.
+     * Takes a few seconds of CPU time on the first call, in the calling thread.
      *
-     * @param crashes how many leaders are lost
-     * @param quorum whether in quorum mode
-     * @return who led, one after the other
+     * @param crashes how many primaries crash
+     * @param quorum whether the cluster is in quorum mode
+     * @return the successive primaries
      */
     public static List<InstanceId> of(int crashes, boolean quorum) {
         return new Rehearsal().play(crashes, quorum);
@@ -94,7 +95,7 @@ public final class Rehearsal {
                 goOn();
             }
             crashed = Optional.empty();
-            // Those that are left join, and count.
+            // Lets the remaining instances join and become synchronous standbys.
             for (var step = 0; step < MOST_STEPS / 3; step++) {
                 goOn();
             }
@@ -143,7 +144,7 @@ public final class Rehearsal {
         return new NodeAddress("192.0.2." + id.seq());
     }
 
-    /** Everybody does what it is told, and says so. */
+    /** Each simulated agent carries out its assignment and reports. */
     private void goOn() {
         now = now.plus(STEP);
         var reporting = new ArrayList<>(instances);

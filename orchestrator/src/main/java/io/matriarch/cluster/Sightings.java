@@ -9,7 +9,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
 
-/** How news of the nodes change what is known. */
+/** Applies the supervisors' messages to the observations. */
 final class Sightings {
 
     private Sightings() {}
@@ -32,7 +32,7 @@ final class Sightings {
         };
     }
 
-    /** A host whose key is not the known one may be another: it is not asked to fence anything. */
+    /** A host with an unknown key may be another machine, so it is not asked to fence. */
     private static boolean hostAnswers(Reach reach) {
         return switch (reach) {
             case HOST_UNREACHABLE, REFUSED -> false;
@@ -40,7 +40,7 @@ final class Sightings {
         };
     }
 
-    /** Who cannot be logged in to cannot be fenced either: the host does not answer any more, whatever it did before. */
+    /** A host that the fence cannot log in to counts as not answering, whatever was observed before. */
     private static Observations fenceEnded(Observations seen, InstanceId id, FenceOutcome outcome, Instant now) {
         return switch (outcome) {
             case FenceOutcome.Fenced f -> seen.with(id, node -> node.fenced(now));
@@ -50,7 +50,7 @@ final class Sightings {
         };
     }
 
-    /** Whether an attached agent says once more what it has said before, but for figures. */
+    /** Whether an attached agent's report differs from its last one only in its figures. */
     static boolean isRepeated(Observations seen, NodeNews news) {
         if (!(news instanceof NodeNews.Reported(var instance, var report))) {
             return false;

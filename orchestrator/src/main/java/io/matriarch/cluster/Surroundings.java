@@ -13,10 +13,10 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Everything outside that a cluster's actor touches, but for the journal it writes; the simulator has its own of each.
+ * Everything outside that a cluster actor uses, except the journal that it writes. The simulator replaces each.
  *
- * @param chances the random numbers of an instance's supervisor; its own for each, where runs are to be repeated
- * @param deciderKeys the way to the decider key; without one the actor takes none, and agents never decide
+ * @param chances the random source of an instance's supervisor; the simulator gives each its own
+ * @param deciderKeys access to the decider key; if empty, the actor acquires none and agents never decide
  */
 public record Surroundings(
         NodeConnector connector,

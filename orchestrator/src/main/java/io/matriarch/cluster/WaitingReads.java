@@ -7,8 +7,9 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.matriarch.cluster.ClusterActor.Message;
 
 /**
- * Bounds the reads that wait for the journal; further ones time out. Akka 2.8 unstashes recursively, so about 1,100 waiting messages overflow
- * the stack and end the JVM. A smaller stash would also drop news of agents and etcd, which are not repeated.
+ * Limits the reads that wait for the journal; further ones time out. Akka 2.8 unstashes recursively, so about 1,100
+ * waiting messages overflow the stack and end the JVM. A smaller stash would also drop messages from agents and etcd,
+ * which are not repeated.
  */
 final class WaitingReads extends BehaviorInterceptor<Message, Message> {
 

@@ -11,7 +11,7 @@ import java.util.Map;
 /** Findings about clocks that differ, and about wraparound. */
 final class AgeRisk {
 
-    /** Those of the alerts. */
+    /** The thresholds of the Prometheus alerts. */
     private static final long OLD = 1_000_000_000;
 
     private static final long VERY_OLD = 1_700_000_000;

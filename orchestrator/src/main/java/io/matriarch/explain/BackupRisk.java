@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** What would be in the way of a restore, in a cluster that declares backups. */
+/** Findings that would prevent a restore, in a cluster that declares backups. */
 final class BackupRisk {
 
     /** A new cluster takes its first backup by itself. An older one has lost its backups, such as with a replaced host. */

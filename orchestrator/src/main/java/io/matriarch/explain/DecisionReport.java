@@ -107,7 +107,7 @@ public record DecisionReport(
                 .orElse(fact.seenAt());
     }
 
-    /** These facts bear the time of the decision, and the inputs know better. */
+    /** These facts carry the time of the decision; the recorded inputs have the time of the observation. */
     private static Optional<Instant> observedAt(Evidence fact, Observed seen) {
         return switch (fact) {
             case Evidence.LeaderKeyAbsent _, Evidence.LeaderKeyHeld _, Evidence.LeaderKeyUnknown _ ->

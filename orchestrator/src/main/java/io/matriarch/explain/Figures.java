@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 
-/** Numbers and words in the form that the JSON has. */
+/** Formats numbers and enum constants for JSON. */
 final class Figures {
 
     private Figures() {}

@@ -209,7 +209,7 @@ final class IncidentEvents {
                 && !(last().event() instanceof FailoverAbandoned);
     }
 
-    /** Whether the journal stops telling of it before its end. */
+    /** Whether a removal or an adoption has ended it early. */
     boolean isInterrupted() {
         var event = last().event();
         return event instanceof ClusterRemovalStarted
@@ -236,7 +236,7 @@ final class IncidentEvents {
         rebuilds.computeIfPresent(instance, (_, rebuild) -> rebuild.method() == Rebuild.Method.KEEP ? null : rebuild);
     }
 
-    /** What members had that the primary after it lacked. */
+    /** The WAL that members had and the next primary lacked. */
     SortedMap<InstanceId, Rebuild> rebuilds() {
         return rebuilds;
     }
@@ -292,7 +292,7 @@ final class IncidentEvents {
                 .toList();
     }
 
-    /** The event with which the replaced primary streamed again. */
+    /** The event that records that the replaced primary streams again. */
     Optional<Step> rejoin() {
         return rejoin;
     }

@@ -122,7 +122,10 @@ public final class IncidentLog {
                 .findFirst();
     }
 
-    /** That incident, if it gave up WAL of {@code timeline}. A site that was cut off may have written several. */
+    /**
+     * That incident, if it discarded WAL of {@code timeline}. A site that was cut off may have written on several
+     * timelines.
+     */
     private Optional<IncidentEvents> endOfWrites(Timeline timeline) {
         return endOfWrites()
                 .filter(incident -> incident.kind() == IncidentEvents.Kind.SITE_FENCE

@@ -137,7 +137,7 @@ final class IncidentLoss {
                 .map(lag -> endIsKnown ? PossibleLoss.exactly(lag) : new PossibleLoss(lag, Optional.empty()));
     }
 
-    /** The most that a member had, and the primary lacked although no decision gave it up. */
+    /** The largest amount of WAL that a member had and the primary lacked, although no decision accepted its loss. */
     private static Optional<Incident.Loss> beyondDecision(IncidentEvents events) {
         var rpo = events.before().settings().rpoBytes();
         return Stream.concat(events.rebuilds().keySet().stream(), events.quarantine().keySet().stream())

@@ -8,10 +8,10 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Optional;
 
-/** Points in time as people give them. */
+/** Parses points in time from the command line and the API. */
 public final class Moments {
 
-    /** For the message about a text that is none. */
+    /** The error message for an invalid time. */
     public static final String RULE =
             "expected a time such as 2026-01-31T12:00:00Z, a UTC date such as 2026-01-31, or an age such as 90min, 12h or 30d";
 

@@ -78,7 +78,7 @@ public record Preview(
         return ruling;
     }
 
-    /** The consent to go on without the members for which an {@code apply} waits. */
+    /** The operator's decision to continue without the members for which an {@code apply} waits. */
     private static Ruling withoutLeader(ClusterState next) {
         return new Ruling(
                 Ruling.Action.PROMOTE,

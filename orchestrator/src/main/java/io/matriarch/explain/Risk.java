@@ -84,7 +84,7 @@ public record Risk(
         }
     }
 
-    /** Of a cluster about which nothing can be said now. */
+    /** For a cluster that cannot be assessed now. */
     public static Risk unknown(ClusterName cluster, String why) {
         return new Risk(
                 cluster.value(),
@@ -101,7 +101,7 @@ public record Risk(
                 List.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** Of a cluster about which nothing else can be said now. */
+    /** Adds a finding to the risk of a cluster that cannot be assessed otherwise. */
     Risk despite(Finding known) {
         return with().level(known.severity())
                 .findings(Stream.concat(Stream.of(known), findings.stream()).toList())

@@ -170,7 +170,7 @@ public final class RiskAssessment {
         }
     }
 
-    /** By the record in etcd, because the primary commits alone only once that is written. */
+    /** Uses the record in etcd, because the primary commits alone only once that is written. */
     private void findLonePrimary(InstanceId primary) {
         var set = forecast.seen()
                 .standbysOf(state.leader().orElseThrow().epoch())

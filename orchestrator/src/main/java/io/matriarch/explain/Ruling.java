@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the policy decided, in one form for a journal event and for a repeated run, so that the two can be compared.
+ * A decision of the failover policy, in the same form for a journal event and for a repeated run, so that the two can
+ * be compared.
  *
  * @param target the instance to be promoted
  * @param code the stable word for a deferral or refusal

@@ -25,8 +25,8 @@ final class SiteIncident {
                 switch (event) {
                     case SiteRoleChanged e
                     when e.record().role() == SiteRole.FENCED && !before.isStandby() -> Kind.SITE_FENCE;
-                    // A promotion with a token has a switch running, and a record that is taken from the hosts spends
-                    // no timeline.
+                    // A promotion with a token is part of a running switch, and a record that is read from the hosts
+                    // uses no new timeline.
                     case SiteRoleChanged e
                     when e.spentTimeline().isPresent() && before.siteSwitch().isEmpty() -> Kind.SITE_PROMOTION;
                     case SiteSwitchAdvanced e
@@ -62,7 +62,7 @@ final class SiteIncident {
                                 && SiteTransition.follows(changed, started));
     }
 
-    /** Whether the cluster has stopped writing for good in it. */
+    /** Whether the cluster has become the standby site in this incident. */
     static boolean endsWrites(IncidentEvents events) {
         return events.kind() == Kind.SITE_FENCE || handsOver(events.last().event());
     }

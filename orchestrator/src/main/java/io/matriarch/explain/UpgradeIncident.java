@@ -30,7 +30,10 @@ final class UpgradeIncident {
                         .anyMatch(step -> step.phase() == UpgradePhase.ROLLING_BACK);
     }
 
-    /** An operator has consented, but they were acknowledged commits all the same. A rollback of an earlier release states no amount. */
+    /**
+     * The loss of a rollback: an operator has accepted it, but the commits were acknowledged. A rollback by an earlier
+     * release states no amount.
+     */
     static Optional<Incident.Loss> loss(IncidentEvents events) {
         return lastStart(events)
                 .flatMap(MajorUpgradeAdvanced::failure)

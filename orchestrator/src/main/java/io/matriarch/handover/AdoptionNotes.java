@@ -146,7 +146,7 @@ final class AdoptionNotes {
                 "pg_upstream names one server, so the cluster no longer follows a failover among the hosts of standby_cluster; name a service address instead");
     }
 
-    /** Where a setting keeps its name and promises less, by Matriarch's rules or by the inventory's choice. */
+    /** Notes on settings that keep their name but guarantee less, by Matriarch's rules or by the inventory's choice. */
     private void ofGuarantees(Patroni patroni) {
         var settings = spec.settings();
         var policy = SyncPolicy.of(settings);

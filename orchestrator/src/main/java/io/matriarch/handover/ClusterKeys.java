@@ -41,7 +41,9 @@ record ClusterKeys(EtcdCaller etcd, LeaderKeys keys) {
                 .map(LeaderSnapshot.Stored::value);
     }
 
-    /** Those that Patroni would take for its own. The epoch stays, for it must never go back.
+    /**
+     * Deletes the keys that Patroni would mistake for its own. The epoch key stays, because the epoch must never
+     * decrease.
      *
      * @param members prefixes of their names
      */

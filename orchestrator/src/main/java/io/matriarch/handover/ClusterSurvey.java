@@ -57,7 +57,7 @@ record ClusterSurvey(List<HostSurvey> hosts) {
         return primaries.isEmpty() && outside.size() == 1 ? outside : primaries;
     }
 
-    /** Or the leader of a standby cluster. */
+    /** The primary, or the standby leader of a standby cluster. */
     HostSurvey primary() {
         return leaders(hosts).getFirst();
     }
@@ -70,7 +70,7 @@ record ClusterSurvey(List<HostSurvey> hosts) {
         return hosts.stream().filter(host -> !host.equals(primary())).toList();
     }
 
-    /** The primary's. */
+    /** Patroni on the primary's host. */
     Optional<Patroni> patroni() {
         return primary().patroni();
     }
@@ -149,7 +149,7 @@ record ClusterSurvey(List<HostSurvey> hosts) {
                 && role(role).filter(HostSurvey.Role::hasPassword).isPresent();
     }
 
-    /** By their names in the secret store. */
+    /** The passwords found on the hosts, by their names in the secret store. */
     SortedMap<String, Secret> passwords(String replicationRole) {
         var passwords = new TreeMap<String, Secret>();
         patroni()

@@ -2,7 +2,7 @@ package io.matriarch.handover;
 
 import java.util.List;
 
-/** Why a check or a step of a handover did not succeed. No stack: it is an answer. */
+/** Why a check or a step of a handover has failed. It is an expected result, so it has no stack trace. */
 public final class HandoverFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -84,7 +84,7 @@ public final class HandoverSteps implements HandoverWork {
         } catch (HandoverFailure failure) {
             return failed(state, String.valueOf(failure.getMessage()));
         } catch (RuntimeException unexpected) {
-            // The end of a thread: the actor would wait for ever.
+            // An uncaught exception would leave the actor waiting for ever.
             return new Outcome.Failed("unexpected: " + unexpected);
         } finally {
             lock.unlock();

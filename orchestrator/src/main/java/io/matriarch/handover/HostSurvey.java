@@ -88,8 +88,8 @@ record HostSurvey(
      * @param dcs the section of its configuration, such as {@code etcd3}
      * @param localKeys those of its own configuration that Matriarch has no use for
      * @param dynamic the cluster's configuration in the DCS
-     * @param carried of a running one
-     * @param closesPort of a saved one: whether the stand-in has to end before it starts
+     * @param carried present for a running Patroni
+     * @param closesPort present for a saved configuration: whether the stand-in has to exit before Patroni starts
      */
     record Patroni(
             String name,
@@ -125,7 +125,7 @@ record HostSurvey(
             return values(lines, "patroni").findFirst().map(json -> ProtocolJson.read(json, Patroni.class));
         }
 
-        /** Patroni takes several spellings of a switch. */
+        /** Patroni accepts several spellings of a boolean. */
         boolean isOn(String key) {
             return dynamic.path(key).asText().matches("(?i)true|on|yes|1|quorum");
         }

@@ -73,7 +73,7 @@ record Hosts(HandoverHosts remote, Executor threads) {
                 map(hosts, host -> HostSurvey.of(host.instance(), host.address(), run(host, "survey"))));
     }
 
-    /** A host that fails is no obstacle: its agent makes the same comparison later. */
+    /** A host that fails does not block the adoption, because its agent makes the same comparison later. */
     List<String> differences(List<NodeProfile> hosts, InstanceId leader) {
         return ServerSoftware.differences(map(hosts, host -> {
             var leads = host.instance().equals(leader);

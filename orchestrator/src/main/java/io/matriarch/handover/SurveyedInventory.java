@@ -202,7 +202,7 @@ final class SurveyedInventory {
         addTags(node, host);
     }
 
-    /** Whether the key stands with the cluster, and has the primary's value there. */
+    /** Whether the key goes into the cluster's variables, with the primary's value. */
     private boolean isShared(String key) {
         return !key.equals(NamedSetting.MEMBER_NAME.key())
                 && (NamedSetting.all().stream()

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /** Plans handovers from surveys of real hosts. */
 public final class SurveyingPlanner implements HandoverPlanner {
 
-    /** Of instances whose names are not known yet. */
+    /** The cluster name for instances whose names are not known yet. */
     private static final ClusterName UNNAMED = new ClusterName("surveyed");
 
     private final Hosts hosts;

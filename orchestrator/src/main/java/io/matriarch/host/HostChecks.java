@@ -21,7 +21,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Judges the properties of a host that {@code prepare} cannot change: ports, disks, clock, architecture. */
+/** Checks the properties of a host that {@code prepare} cannot change: ports, disks, clock, architecture. */
 record HostChecks(NodeLayout layout, SurveyedHost host) {
 
     static final String APT_UPDATE = "apt-get update";

@@ -43,7 +43,7 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                         : Plan.of(new Step.AuthorizeKey(layout.user(), publicKey)));
     }
 
-    /** A cluster runs without it, so {@code doctor} does not ask for it. */
+    /** The files for host maintenance. A cluster runs without them, so {@code doctor} does not ask for them. */
     Plan maintenance(SurveyedHost host) {
         return host.spec().instances().stream()
                 .filter(_ -> host.facts().hasSystemd())
@@ -54,7 +54,7 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                 .reduce(Plan.NOTHING, Plan::and);
     }
 
-    /** Nothing if the host has that file. */
+    /** A step that writes the file; none if the host has it already. */
     static Plan write(SurveyedHost host, RootFile file) {
         return host.facts().answer("checksum", file.path()).equals(Optional.of(sha256(file.text())))
                 ? Plan.NOTHING

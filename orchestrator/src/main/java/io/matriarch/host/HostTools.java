@@ -20,7 +20,7 @@ record HostTools(NodeLayout layout, Instance instance) {
         $nrconf{override_rc}{qr(^matriarch-)} = 0;
         """);
 
-    /** For {@code probe.sh}. */
+    /** The arguments for {@code probe.sh}. */
     List<String> questions() {
         return Stream.concat(
                         Stream.of(APT, linger()).map(file -> "checksum:" + file.path()),

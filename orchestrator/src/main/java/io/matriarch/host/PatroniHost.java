@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a host needs of root before its running Patroni can be adopted. */
+/** The sudo rule that a host needs before its running Patroni can be adopted. */
 record PatroniHost(NodeLayout layout, HostFacts facts) {
 
     /** Whether Patroni has the instance's REST port. */

@@ -91,7 +91,7 @@ public final class Prepare {
         }
     }
 
-    /** How far it has come. */
+    /** How far the run has come. */
     public enum Stage {
         /** A check has failed, and nothing was changed. */
         REFUSED,
@@ -212,7 +212,7 @@ public final class Prepare {
         }
         findings.clear();
         findings.addAll(members.findings());
-        // To apply, the file of a login proves that its user exists.
+        // {@code apply} takes a login's file as proof that its etcd user exists, so those files are written last.
         var files = new LoginFiles(installation.etcdClientFiles());
         Predicate<LocalStep> isLogin = step -> files.isOfALogin(step.file());
         if (!apply(local.stream().filter(isLogin.negate()).toList())

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * What the server at the configured address says of itself and its clusters.
+ * What the server at the configured address reports about itself and its clusters.
  *
  * @param clusters the managed ones
  */

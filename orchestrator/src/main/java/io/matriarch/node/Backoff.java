@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * How long to wait before the next try: twice as long each time up to a cap, and never all nodes at the same moment.
+ * The delay before the next attempt: it doubles up to a limit, with jitter so that nodes do not retry together.
  *
- * @param failures how often in a row it has failed
+ * @param failures consecutive failures
  */
 record Backoff(int failures) {
 

@@ -6,29 +6,32 @@ import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** How a supervisor reaches its node. Calls return at once; what comes of them arrives at the listener, from any thread. */
+/** How a supervisor reaches its node. Calls return at once; their results arrive at the listener, on any thread. */
 public interface NodeConnector {
 
     /**
-     * Connects, sees to it that the right agent is installed and runs, configures it from {@code profile} and attaches to its
-     * control channel. The listener hears of each step, and last of {@link LinkEvent.Lost}: one link, one life.
+     * Connects, installs and starts the right agent if needed, configures it from {@code profile}, and attaches to its
+     * control channel. The listener receives each step, and {@link LinkEvent.Lost} last. A lost link is not reused.
      */
     Link open(NodeProfile profile, Consumer<LinkEvent> listener);
 
-    /** As {@link #open}, for an agent that has been silent for a while: if a signal has stopped it, it is replaced after {@code patience}. */
+    /**
+     * As {@link #open}, for an agent that has been silent. If a signal has stopped it, it is replaced after the
+     * timeout.
+     */
     Link reopen(NodeProfile profile, Duration patience, Consumer<LinkEvent> listener);
 
     /**
      * Finds out whether the host's kernel answers a TCP handshake.
      *
-     * @param listener hears false when it has not within {@code patience}; nothing from a connector that cannot find out
+     * @param listener receives false on a timeout, and nothing if the connector cannot tell
      */
     void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener);
 
     /**
-     * Logs in and kills the agent and PostgreSQL with every process of it.
+     * Logs in and kills the agent and all processes of PostgreSQL.
      *
-     * @param listener hears exactly one outcome
+     * @param listener receives exactly one outcome
      */
     void fence(NodeProfile profile, Consumer<FenceOutcome> listener);
 
@@ -49,13 +52,13 @@ public interface NodeConnector {
 
     /** What happens to a link. */
     sealed interface LinkEvent {
-        /** A step on the way, for people: connecting, uploading the agent, starting it ... */
+        /** A step of the connection, for display: connecting, uploading the agent, starting it. */
         record Progress(String step) implements LinkEvent {}
 
         /** The agent answered. */
         record Attached(FromAgent.Welcome welcome) implements LinkEvent {}
 
-        /** The agent said something. */
+        /** A message from the agent. */
         record Received(FromAgent message) implements LinkEvent {}
 
         /** The link is gone. */
@@ -66,7 +69,7 @@ public interface NodeConnector {
     enum Reach {
         /** No SSH connection: nothing is known of the host. */
         HOST_UNREACHABLE,
-        /** The host answers and will not let us in, or its key is not the known one. */
+        /** The host refuses the login, or its key is not the known one. */
         REFUSED,
         /** Logged in; the agent is not there or does not answer. */
         AGENT_UNREACHABLE
@@ -74,16 +77,16 @@ public interface NodeConnector {
 
     /** How fencing over SSH ended. */
     sealed interface FenceOutcome {
-        /** No process of PostgreSQL is left, but for those that were killed and wait for a disk that stands still. */
+        /** No process of PostgreSQL is left, except killed ones that wait for a stalled disk. */
         record Fenced() implements FenceOutcome {}
 
-        /** Logged in and could not do it. */
+        /** The login succeeded, but the script failed. */
         record Failed(String why) implements FenceOutcome {}
 
-        /** No way to the host. */
+        /** The host is unreachable. */
         record Unreachable(String why) implements FenceOutcome {}
 
-        /** No answer in time: done or not. */
+        /** The outcome is unknown. */
         record TimedOut() implements FenceOutcome {}
     }
 }

@@ -12,30 +12,33 @@ import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What a {@link NodeSupervisor} tells its parent. Facts about the way to the agent and what the agent said; no judgement. */
+/**
+ * What a {@link NodeSupervisor} reports to the cluster actor: the state of the connection and the agent's messages,
+ * without any assessment.
+ */
 public sealed interface NodeNews {
 
     InstanceId instance();
 
-    /** The agent answers; its assignment and unfinished works have been sent to it again. */
+    /** The agent answers. Its assignment and unfinished tasks have been sent again. */
     record Attached(InstanceId instance) implements NodeNews {}
 
     /** A report of the agent, while attached. */
     record Reported(InstanceId instance, AgentReport report) implements NodeNews {}
 
     /**
-     * There is no way to the agent: said once when it is lost, and again only when {@code reach} changes. The supervisor goes
-     * on trying. No evidence that PostgreSQL is down.
+     * The agent is unreachable. Sent when the link is lost, and again only when {@code reach} changes; the supervisor
+     * keeps retrying. It is no evidence that PostgreSQL is down.
      */
     record Detached(InstanceId instance, Reach reach, String why) implements NodeNews {}
 
-    /** A step on the way to the agent, for people. */
+    /** A step of the connection, for display. */
     record Progress(InstanceId instance, String step) implements NodeNews {}
 
     /** The agent has accepted a higher epoch than it was offered: a later leadership is under way. */
     record StaleEpoch(InstanceId instance, Epoch offered, Epoch accepted) implements NodeNews {}
 
-    /** The agent did not understand a message or refused a work. A refused work is not sent again. */
+    /** The agent did not understand a message, or refused a task. A refused task is not sent again. */
     record Rejected(InstanceId instance, Optional<OperationId> operation, String reason) implements NodeNews {}
 
     /**
@@ -45,9 +48,9 @@ public sealed interface NodeNews {
      */
     record Requested(InstanceId instance, FromAgent.Requested message, Consumer<ToAgent> toAgent) implements NodeNews {}
 
-    /** The agent has said something about a major upgrade. */
+    /** The agent's message about a major upgrade. */
     record Upgrade(InstanceId instance, UpgradeMessage message) implements NodeNews {}
 
-    /** The one answer to {@link NodeCommand.Fence}. */
+    /** The answer to {@link NodeCommand.Fence}. */
     record FenceEnded(InstanceId instance, FenceOutcome outcome) implements NodeNews {}
 }

@@ -14,14 +14,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node has to know of its cluster, without secrets: those are added by the connector, so that no actor ever holds one.
+ * What a node has to know of its cluster. The connector adds the secrets, so that no actor ever holds one.
  *
  * @param members all instances of the cluster, this one included
- * @param former the system of the cluster that had this name before, whose data were deleted
- * @param paused whether no failover is decided for now
+ * @param former the system identifier of a former cluster of this name, whose data was deleted
+ * @param paused whether automatic failover is paused
  * @param handsOff whether its agent is to start and reconfigure nothing
- * @param replacesUntil a configuration on the host that was issued up to then may be replaced, even if this journal has not issued it
- * @param rotation of the last password rotation
+ * @param replacesUntil a configuration on the host that was issued up to then may be replaced, even if this journal has
+ *     not issued it
+ * @param rotation the step of the last password rotation
  * @param schedules present only where Patroni's clients may schedule operations, and so have to see them
  */
 public record NodeProfile(
@@ -41,7 +42,7 @@ public record NodeProfile(
         members = List.copyOf(members);
     }
 
-    /** Of a cluster that is the first of its name. */
+    /** For a cluster without a predecessor, pause, adoption, rotation or schedules. */
     public NodeProfile(
             InstanceId instance,
             NodeAddress address,
@@ -52,8 +53,8 @@ public record NodeProfile(
     }
 
     /**
-     * How long a login for a fence may take before the host counts as unreachable: as long as {@code usual}, but no more than two thirds of a
-     * lease. The lease has been waited for by then, and both have to fit into {@code pg_rto}.
+     * The login timeout for a fence: {@code usual}, but at most two thirds of the lease TTL. The failover has already
+     * waited for the lease, and both have to fit into {@code pg_rto}.
      */
     public Duration patienceToFence(Duration usual) {
         var most = lease.ttl().multipliedBy(2).dividedBy(3);

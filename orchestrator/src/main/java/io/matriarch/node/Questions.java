@@ -4,10 +4,10 @@ import akka.actor.typed.ActorRef;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The questions of one kind that an agent has not answered yet. */
+/** The callers that wait for an agent's answers of one kind. */
 final class Questions<T> {
 
-    /** An agent of an earlier release never answers a question that it does not know. */
+    /** An agent of an earlier release never answers a query that it does not know. */
     private static final int MOST = 64;
 
     private final T unanswered;
@@ -18,7 +18,7 @@ final class Questions<T> {
         this.unanswered = unanswered;
     }
 
-    /** Returns the number of the question. */
+    /** Returns the number of the query. */
     long add(ActorRef<T> replyTo) {
         waiting.put(++asked, replyTo);
         if (waiting.size() > MOST) {

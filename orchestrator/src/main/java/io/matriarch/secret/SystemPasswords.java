@@ -31,7 +31,9 @@ public final class SystemPasswords {
     private static final String MONITOR = SecretNames.of(MetricsSpec.ROLE.name());
     private static final String PREVIOUS = "previous/" + REPLICATOR;
 
-    /** Which of them the last applied inventory declares; no secret. */
+    /**
+     * The entry that lists which system passwords the last applied inventory declares. Its value is not confidential.
+     */
     public static final String DECLARED = "declared";
 
     private static final String ROTATION = "rotation/";
@@ -108,7 +110,10 @@ public final class SystemPasswords {
         return new Secret(String.join(" ", names));
     }
 
-    /** As last recorded. Where an earlier release has applied the inventory, those that do not look generated. */
+    /**
+     * The system passwords that the inventory declares. If an earlier release has applied it, those that do not look
+     * generated.
+     */
     public List<String> declared(ClusterName cluster) {
         return declaredIn(name -> secrets.get(cluster, name));
     }

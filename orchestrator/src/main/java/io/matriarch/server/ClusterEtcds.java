@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Leads each cluster to the etcd that it uses, and follows when that changes. */
+/** Connects each cluster to the etcd that it uses, and follows when that changes. */
 final class ClusterEtcds implements LeaderWatch, EtcdCaller.Source {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterEtcds.class);
@@ -53,7 +53,7 @@ final class ClusterEtcds implements LeaderWatch, EtcdCaller.Source {
         this.ticker = ticker;
     }
 
-    /** For the configuration of an agent. Whatever agents are given, the orchestrator follows too. Blocks. */
+    /** The connection for an agent's configuration. The orchestrator switches to it too. Blocks. */
     EtcdConnection declared(ClusterName cluster, ClusterSettings settings) {
         var declared = etcds.declared(cluster, settings);
         Optional.ofNullable(watched.get(cluster))

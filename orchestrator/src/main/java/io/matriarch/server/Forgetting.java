@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forgets the secrets of clusters once they are removed with their data. The journal says which ones, so it does not matter who was there
- * when it happened, or that somebody died before this was done. It also sweeps {@link UnusedSecrets}.
+ * Deletes the secrets of clusters that were removed with their data. It finds them in the journal, so any orchestrator
+ * can do it, also after a crash. It also sweeps {@link UnusedSecrets}.
  */
 final class Forgetting implements AutoCloseable {
 
@@ -42,7 +42,7 @@ final class Forgetting implements AutoCloseable {
     private final Pause pause;
     private final Thread thread;
 
-    /** How far the journal was then of each that is gone. */
+    /** The last sequence number that was checked, for each removed cluster. */
     private final Map<ClusterName, Long> seenTo = new TreeMap<>();
 
     private Forgetting(

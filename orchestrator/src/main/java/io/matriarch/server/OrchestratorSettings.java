@@ -9,13 +9,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * All that an orchestrator node is made from.
+ * The settings from which an orchestrator is built.
  *
- * @param targets where Prometheus finds whom to ask
- * @param hosts where dnsmasq finds names and addresses
+ * @param targets the directory of Prometheus file_sd target files
+ * @param hosts the directory of hosts files for dnsmasq
  * @param remoteHost where other orchestrators reach this one
  * @param remotePort 0 for any free one
- * @param seeds {@code host:port} of orchestrators to join; empty: this one is by itself
+ * @param seeds {@code host:port} of the orchestrators to join; empty for a single orchestrator
  * @param etcdNamespace prefix of the split-brain lease in etcd
  */
 public record OrchestratorSettings(

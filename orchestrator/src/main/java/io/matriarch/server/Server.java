@@ -30,7 +30,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code matriarch server}: an orchestrator from its configuration, until it is told to stop. */
+/**
+ * {@code matriarch server}: starts an orchestrator from its configuration, and runs it until the process is stopped.
+ */
 public final class Server {
 
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
@@ -45,7 +47,7 @@ public final class Server {
     /**
      * Runs until the process is told to end.
      *
-     * @param err for whatever keeps it from starting
+     * @param err receives the errors that prevent the start
      * @return the exit code: 0 when it was told to end, 1 when it could not start or was removed from its cluster
      */
     public static int run(Optional<Path> file, Map<String, String> environment, PrintWriter err) {

@@ -5,18 +5,18 @@ import io.matriarch.runtime.Pause;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Has this process rehearse failovers once, in the background, when it has been up for a while and what was urgent then is done. */
+/** Warms up the failover code once, in the background, after the urgent work of the start is done. */
 final class WarmUp implements AutoCloseable {
 
     private static final Duration FIRST = Duration.ofSeconds(5);
 
-    /** Others want the processors, too. */
+    /** Leaves CPU time for other work. */
     private static final Duration BETWEEN = Duration.ofSeconds(1);
 
     private static final int ROUNDS = 4;
     private static final int CRASHES = 5;
 
-    /** What was compiled stays so for all that this process runs. */
+    /** Compiled code is shared by all orchestrators in this process. */
     private static final AtomicBoolean DONE = new AtomicBoolean();
 
     private final Thread thread;

@@ -16,28 +16,28 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** One file a cluster, in a directory that a program watches. It never sees half a file. */
+/** One file for each cluster, in a directory that another program watches. Files are replaced atomically. */
 final class ClusterFiles {
 
-    /** By this first line a file is known to be ours. */
+    /** This first line marks a file as written by Matriarch. */
     static final String HEAD = "# Written by Matriarch; changes made here are lost.\n";
 
     private final Path directory;
     private final String suffix;
     private final Function<ClusterState, String> content;
 
-    /** Both are kept from one call to the next, which mostly finds nothing new. */
+    /** Caches for the next call, which mostly finds no change. */
     private Map<ClusterName, Rendered> rendered = Map.of();
 
     private Map<Path, Found> found = new HashMap<>();
 
     private record Rendered(long sequence, Path file, String text) {}
 
-    /** A file's text, and what shows that it is still the same. */
+    /** A file's text, with the attributes that show whether it has changed. */
     private record Found(FileTime modified, long size, String text) {}
 
     /**
-     * @param directory made when it is not there
+     * @param directory created if missing
      * @param suffix of the files' names
      */
     ClusterFiles(Path directory, String suffix, Function<ClusterState, String> content) {
@@ -47,9 +47,9 @@ final class ClusterFiles {
     }
 
     /**
-     * Brings the files in line with all the clusters there are. What others have put there is left alone.
+     * Brings the files in line with the clusters. Files of other programs are left alone.
      *
-     * @param silent those of whom nothing is known at the moment: their files stay as they are
+     * @param silent clusters whose state is unknown at the moment; their files stay as they are
      */
     void keep(List<ClusterView> clusters, Collection<ClusterName> silent) throws IOException {
         rendered =
@@ -71,7 +71,7 @@ final class ClusterFiles {
         }
     }
 
-    /** Sees to it that a file says just that, below our first line. */
+    /** Writes {@link #HEAD} and {@code content} to a file, unless it has that text already. */
     static void keep(Path file, String content) throws IOException {
         if (!Files.exists(file) || !Files.readString(file).equals(HEAD + content)) {
             Files.createDirectories(file.resolveSibling("."));
@@ -117,7 +117,7 @@ final class ClusterFiles {
         return present;
     }
 
-    /** By way of a name that begins with a dot: dnsmasq reads any other, and remembers for ever what it has found there. */
+    /** The temporary name begins with a dot, because dnsmasq reads any other file and keeps its entries for ever. */
     private static void write(Path file, String text) throws IOException {
         var whole = file.resolveSibling(".%s.new".formatted(file.getFileName()));
         Files.writeString(whole, text);

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What dnsmasq knows of a cluster: each instance by its name, and under the name of the cluster and of its services whoever leads. Their
- * ports are open on every node, so it need not be another node for each.
+ * The DNS records of a cluster: each instance by its name, and the primary under the names of the cluster and its
+ * services. Every node has all service ports open, so one address serves all services.
  *
  * @see <a href="https://thekelleys.org.uk/dnsmasq/docs/dnsmasq-man.html">--hostsdir</a>
  */
@@ -21,7 +21,7 @@ final class HostNames {
 
     private HostNames() {}
 
-    /** The text of a file of hosts. */
+    /** The text of a hosts file. */
     static String of(ClusterState state) {
         var dns = state.settings().around().dns().orElse(DnsSpec.USUAL);
         var instances = state.instances().values().stream()
@@ -31,7 +31,8 @@ final class HostNames {
     }
 
     /**
-     * The names of other hosts that any cluster's inventory declares. What a cluster is called itself leads where it says, and nowhere else.
+     * The names of other hosts that the clusters' inventories declare. A cluster's own names take precedence over
+     * these.
      */
     static String others(List<ClusterState> clusters) {
         var ours = clusters.stream()
@@ -48,7 +49,7 @@ final class HostNames {
                 .collect(Collectors.joining());
     }
 
-    /** DNS does not tell them apart by case, and dnsmasq applies the stricter rules of IDNA to a name with a capital letter. */
+    /** DNS ignores case, and dnsmasq applies the stricter rules of IDNA to a name with a capital letter. */
     private static String plain(String name) {
         return name.toLowerCase(Locale.ROOT);
     }
@@ -65,7 +66,7 @@ final class HostNames {
         return name.length() <= 253 && Stream.of(name.split("\\.")).allMatch(label -> label.length() <= 63);
     }
 
-    /** Without HAProxy nobody opens the ports of services. */
+    /** Services have names only with HAProxy, which opens their ports. */
     private static Stream<String> names(ClusterState state) {
         var services = state.settings().around().balancer().isPresent()
                 ? state.settings().around().services().stream()

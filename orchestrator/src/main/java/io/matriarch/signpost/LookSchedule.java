@@ -2,7 +2,10 @@ package io.matriarch.signpost;
 
 import java.util.OptionalLong;
 
-/** In which rounds all clusters are asked: while the journal grows or an answer is missing, and rarely otherwise. */
+/**
+ * Decides in which rounds all clusters are polled: in each while the journal grows or an answer is missing, and rarely
+ * otherwise.
+ */
 final class LookSchedule {
 
     /** An event may be committed after a later one, and the actor may not have applied it yet. */
@@ -16,7 +19,7 @@ final class LookSchedule {
 
     /**
      * @param journalEnd empty if the journal does not answer
-     * @param wasComplete whether the last look brought every file up to date
+     * @param wasComplete whether the last poll brought every file up to date
      */
     boolean isDue(OptionalLong journalEnd, boolean wasComplete) {
         unchanged = journalEnd.isPresent() && journalEnd.equals(end) && wasComplete ? unchanged + 1 : 0;

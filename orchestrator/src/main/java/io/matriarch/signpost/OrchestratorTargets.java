@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The file that tells Prometheus which orchestrators to ask. Whoever was there once stays in it as long as this one runs: that one of them is
- * gone is what people want to hear of.
+ * The Prometheus target file of the orchestrators. An orchestrator stays in it for as long as this one runs, so that
+ * its loss raises an alert.
  */
 public final class OrchestratorTargets {
 
@@ -24,7 +24,7 @@ public final class OrchestratorTargets {
     /**
      * @param http where this orchestrator listens; all others have the same port
      * @param self its host as the others know it
-     * @param all the hosts of all that run now; must not block
+     * @param all the hosts of all running orchestrators; must not block
      * @param https whether all of them serve HTTPS
      */
     public OrchestratorTargets(
@@ -37,7 +37,7 @@ public final class OrchestratorTargets {
         known.add(self);
     }
 
-    /** Brings the file in line with those that are there. */
+    /** Adds the running orchestrators to the file. */
     void keep() throws IOException {
         if (!http.getAddress().isLoopbackAddress()) {
             known.addAll(all.get());

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Whom Prometheus has to ask about a cluster, and what it calls them: cluster, instance, address and job, whoever answers.
+ * The Prometheus targets of a cluster, labeled with cluster, instance, address and job.
  *
- * @see <a href="https://prometheus.io/docs/prometheus/latest/configuration/configuration/#file_sd_config">file_sd_config</a>
+ * @see <a
+ *     href="https://prometheus.io/docs/prometheus/latest/configuration/configuration/#file_sd_config">file_sd_config</a>
  */
 final class ScrapeTargets {
 

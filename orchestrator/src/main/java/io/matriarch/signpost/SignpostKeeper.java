@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the files true that lead others to the clusters, on a thread of its own. What is said of a cluster that does not answer stays as it
- * is: an instance that nobody can ask about is no instance that is gone.
+ * Keeps the Prometheus targets and DNS records of all clusters up to date, on its own thread. The files of a cluster
+ * whose actor does not answer stay as they are, because its instances may well be running.
  */
 public final class SignpostKeeper implements AutoCloseable {
 
@@ -159,7 +159,7 @@ public final class SignpostKeeper implements AutoCloseable {
                 + (silent.size() > MOST_NAMES ? "more than %d clusters".formatted(MOST_NAMES) : silent);
     }
 
-    /** Who is silent may have declared some of them. */
+    /** Waits for all clusters, because one that does not answer may have declared some of the names. */
     private void keepOtherNames(List<ClusterView> clusters, Collection<ClusterName> silent) throws IOException {
         if (silent.isEmpty()) {
             var sequences = clusters.stream()
@@ -174,7 +174,7 @@ public final class SignpostKeeper implements AutoCloseable {
         }
     }
 
-    /** Until all have answered, or most had the time to. */
+    /** Waits until all have answered, or until the timeout. */
     private static void awaitMost(Collection<? extends CompletionStage<?>> answers) throws InterruptedException {
         var all = CompletableFuture.allOf(
                 answers.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture[]::new));
@@ -185,12 +185,12 @@ public final class SignpostKeeper implements AutoCloseable {
         }
     }
 
-    /** Files that are brought in line with what there is. */
+    /** An update of some files. */
     private interface Kept {
         void keep() throws IOException;
     }
 
-    /** Why that is impossible, if it is. */
+    /** Runs the update, and returns why it has failed. */
     private static Optional<String> trouble(Kept files) {
         try {
             files.keep();

@@ -17,10 +17,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import net.schmizz.sshj.connection.channel.Channel;
 
-/** Lines to and from an agent. Writing is for one thread, reading for another. */
+/** The control channel to an agent. One thread writes and another reads. */
 final class AgentChannel implements AutoCloseable {
 
-    /** What comes in. */
+    /** The result of a read. */
     sealed interface Inbound {
         /** A message. */
         record Said(FromAgent message) implements Inbound {}
@@ -28,7 +28,7 @@ final class AgentChannel implements AutoCloseable {
         /** Nothing follows it. */
         sealed interface End extends Inbound {}
 
-        /** The agent has hung up, or is not to be understood. */
+        /** The agent has closed the channel, or sent an invalid message. */
         record Ended(String why) implements End {}
 
         /** The connection under the channel broke. */
@@ -61,12 +61,15 @@ final class AgentChannel implements AutoCloseable {
         out.flush();
     }
 
-    /** Says that nothing more will be said. The agent still gets all that was, and then hangs up. */
+    /** Ends the output. The agent still receives everything that was sent, and then closes the channel. */
     void finish() throws IOException {
         channel.getOutputStream().close();
     }
 
-    /** Waits for the next message or the end. An agent that talks faster than we listen is held back by the channel's window. */
+    /**
+     * Waits for the next message or the end. The channel's window slows down an agent that sends faster than this
+     * reads.
+     */
     Inbound receive() throws InterruptedException {
         var inbound = next(true).orElseGet(() -> new Inbound.Ended("the agent closed the channel"));
         if (inbound instanceof Inbound.Broken && Thread.interrupted()) {
@@ -143,8 +146,8 @@ final class AgentChannel implements AutoCloseable {
     }
 
     /**
-     * Waits for {@code patience} at most; empty when nothing has come by then, and the channel has to be closed. The time is added up from short
-     * waits, at least one, so a pause of this process does not count against the agent.
+     * Waits at most for the timeout. If the result is empty, the channel has to be closed. The time is summed from
+     * short waits, at least one, so a pause of this process does not count against the agent.
      */
     Optional<Inbound> receive(Duration patience) throws InterruptedException {
         var next = new FutureTask<>(this::receive);
@@ -167,7 +170,7 @@ final class AgentChannel implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException alreadyGone) {
-            // It was to be closed.
+            // It is closed either way.
         }
     }
 

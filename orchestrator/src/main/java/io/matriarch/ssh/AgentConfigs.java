@@ -28,7 +28,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
-/** Adds to what the actors know of a node what no actor may know: passwords. Reads the secret store, so it blocks. */
+/**
+ * Builds an agent's configuration from its profile and the passwords, which no actor may hold. Reads the secret store,
+ * so it blocks.
+ */
 final class AgentConfigs {
 
     private final AgentInstallation installation;

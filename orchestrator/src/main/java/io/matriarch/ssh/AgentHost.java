@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** What is done on a node for its agent: each method is one script there. */
+/** Installs, starts and stops the agent on a host. Each method runs one script there. */
 final class AgentHost {
 
     private static final String INSTALL_JAVA =
@@ -46,13 +46,13 @@ final class AgentHost {
         this.progress = progress;
     }
 
-    /** The directory under which everything of an instance lies. */
+    /** The directory that holds all files of an instance. */
     static String home(AgentInstallation installation, InstanceId instance) {
         return installation.baseDirectory() + "/" + instance.value();
     }
 
     /**
-     * What was found.
+     * The result of {@code survey.sh}.
      *
      * @param javaHome a Java that is new enough
      * @param architecture as {@code uname -m} names it
@@ -70,16 +70,16 @@ final class AgentHost {
             boolean hasServer) {}
 
     /**
-     * An agent.
+     * The process of an agent.
      *
-     * @param sameBuild whether it runs from the jar that we have, and not from another shipped runtime
+     * @param sameBuild whether it runs from this orchestrator's jar, and not on another shipped runtime
      * @param age since it was started, in whole seconds
      * @param stopped whether a signal has stopped it, so that it does not answer until it is continued
      * @param listens whether its control socket is there
      */
     record RunningAgent(long processId, boolean sameBuild, Duration age, boolean stopped, boolean listens) {}
 
-    /** Looks around, and makes the agent's directory. */
+    /** Examines the host, and creates the agent's directory. */
     Survey survey() throws SshFailure {
         var answer = run(RemoteScript.SURVEY, List.of(installation.javaHome().orElse(""), jar.name(), runtimeName()));
         var agent = answer.value("agent")
@@ -156,7 +156,7 @@ final class AgentHost {
         return survey.javaHome().orElseThrow(() -> new SshFailure(Reach.AGENT_UNREACHABLE, why));
     }
 
-    /** Starts the agent and waits until it listens; returns where. */
+    /** Starts the agent, waits until it listens, and returns the path of its socket. */
     String start(Survey survey, AgentConfig config) throws SshFailure {
         return start(survey, config, "");
     }
@@ -231,7 +231,7 @@ final class AgentHost {
                 socket));
     }
 
-    /** A heap for what an agent does, and start-up before throughput: it has seconds to be back after it was replaced. */
+    /** A small heap, and startup time before throughput: a replaced agent has only seconds to be back. */
     private List<String> command(String java) {
         return List.of(
                 java + "/bin/java",

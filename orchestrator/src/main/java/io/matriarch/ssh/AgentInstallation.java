@@ -6,11 +6,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What is put on nodes, and where.
+ * What is installed on hosts, and where.
  *
  * @param baseDirectory everything of an instance lies under {@code <base>/<instance>}
  * @param jar the local file that holds the agent
- * @param javaHome where Java 25 or newer is on nodes; when absent, {@code runtime} is used, or else a Java is looked for
+ * @param javaHome where Java 25 or newer is on nodes; when absent, {@code runtime} is used, or else a Java is looked
+ *     for
  * @param binDirectory PostgreSQL's programs on nodes; found by the agent when absent
  * @param etcd which etcd agents keep their leases in
  * @param startPatience how long an agent may take from its start until it answers

@@ -13,7 +13,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * The agent's jar as it was when the orchestrator started, known by its content.
+ * The agent's jar as it was when the orchestrator started, identified by its hash.
  *
  * @param sha256 in lower case hexadecimal digits
  */

@@ -7,10 +7,13 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.internal.report.ReportDeltas;
 import java.nio.charset.StandardCharsets;
 
-/** The control channel's spelling: one JSON document or {@link ReportDeltas delta} a line, in UTF-8, at most {@link #LONGEST} bytes. */
+/**
+ * The format of the control channel: one JSON document or {@link ReportDeltas delta} on each line, in UTF-8, of at most
+ * {@link #LONGEST} bytes.
+ */
 final class AgentLines {
 
-    /** A line that is longer is no message. */
+    /** A longer line is invalid. */
     static final int LONGEST = 1 << 20;
 
     private AgentLines() {}
@@ -20,7 +23,7 @@ final class AgentLines {
         return bytes(message);
     }
 
-    /** The file by which an agent starts. */
+    /** The content of the agent's {@code config.json}. */
     static byte[] file(AgentConfig config) {
         return bytes(config);
     }

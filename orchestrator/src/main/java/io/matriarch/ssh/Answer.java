@@ -3,15 +3,15 @@ package io.matriarch.ssh;
 import java.util.Optional;
 
 /**
- * What a remote script said.
+ * The output of a remote script.
  *
  * @param exitStatus empty when the remote side ended without one
  * @param stdout lines {@code key value}
- * @param stderr for people
+ * @param stderr error messages
  */
 record Answer(Optional<Integer> exitStatus, String stdout, String stderr) {
 
-    /** Whether it ran to its good end. */
+    /** Whether it exited with status 0. */
     boolean succeeded() {
         return exitStatus.filter(status -> status == 0).isPresent();
     }

@@ -20,11 +20,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The way from a fresh SSH connection to an agent of the right build that answers. An agent that runs and is well is left alone;
- * one of another build is ended by its successor, one that does not answer is killed. PostgreSQL runs on in each case: the next agent
- * adopts it.
+ * Gets from a new SSH connection to a responding agent of the right build. A healthy agent is left alone, one of
+ * another build is ended by its replacement, and one that does not answer is killed. PostgreSQL keeps running in each
+ * case, and the next agent adopts it.
  *
- * @param hello of this orchestrator, and no other
+ * @param hello identifies this orchestrator
  * @param locks by name: one for each machine, whose instances share one upload, and one for each cluster
  */
 record Attachment(
@@ -50,7 +50,7 @@ record Attachment(
     /** An agent that answers. */
     record Attached(AgentChannel channel, FromAgent.Welcome welcome) {}
 
-    /** How saying hello went. */
+    /** The result of sending {@code Hello}. */
     private sealed interface Greeting {
         record Welcomed(AgentChannel channel, FromAgent.Welcome welcome) implements Greeting {}
 
@@ -114,8 +114,8 @@ record Attachment(
     }
 
     /**
-     * How long it may take until it listens and answers. One that has only just been started is still busy with that: replaced by another,
-     * which would be as busy, a host with too much to do would never have an agent.
+     * How long the agent may take to listen and answer. One that has just started gets longer, because its replacement
+     * would be just as slow, and an overloaded host would never have an agent.
      */
     private Duration patienceWith(RunningAgent agent) {
         var starting = installation.startPatience().minus(agent.age());
@@ -123,8 +123,8 @@ record Attachment(
     }
 
     /**
-     * Whatever takes long is done while the old one still works, and no two of a cluster or on a machine are replaced at a time: each has to
-     * be back before the lease of its server is over.
+     * Does the slow steps while the old agent still runs. Only one agent of a cluster or a machine is replaced at a
+     * time, because each has to be back before its server's lease expires.
      */
     private Attached replace(RunningAgent old, boolean isLeader, Survey survey, NodeProfile profile)
             throws SshFailure, InterruptedException {
@@ -229,10 +229,10 @@ record Attachment(
     }
 
     /**
-     * Says hello.
+     * Opens the agent's socket and sends {@code Hello}.
      *
-     * @param listening how long it may take until somebody listens
-     * @param answering how long whoever listens may take to answer; the kernel lets us in at a frozen agent, too
+     * @param listening how long the socket may take to accept a connection
+     * @param answering how long the agent may take to answer; the kernel also accepts connections for a frozen agent
      */
     private Greeting greet(Survey survey, String socket, Duration listening, Duration answering)
             throws SshFailure, InterruptedException {
@@ -296,7 +296,7 @@ record Attachment(
                 case Inbound.Said(FromAgent.Welcome welcome) -> {
                     return new Greeting.Welcomed(channel, welcome);
                 }
-                // What it tells everybody; we are not there yet.
+                // Messages that arrive before the welcome are ignored.
                 case Inbound.Said(FromAgent.Reported _),
                         Inbound.Said(FromAgent.StaleEpoch _),
                         Inbound.Said(FromAgent.Rejected _),

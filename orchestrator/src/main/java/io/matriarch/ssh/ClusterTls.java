@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * How far the members of a cluster are with TLS, and what may be asked of them next. Pure. Nothing is relied on before a member has confirmed
- * it, and nothing is withdrawn while a member may still rely on it.
+ * The progress of a cluster's members towards or away from TLS, and the next configuration of each. Pure. No setting is
+ * relied on before a member has confirmed it, and none is withdrawn while a member may still rely on it.
  *
  * @param roots the root certificates that members trust, in PEM; empty before there was a certificate
  * @param members what each has confirmed, or else is assumed to have
@@ -51,7 +51,7 @@ record ClusterTls(String roots, SortedMap<InstanceId, TlsReport> members) {
         return new ClusterTls(roots, next);
     }
 
-    /** Whether it was only taken for a member that has never run. */
+    /** Whether the report was only assumed, for a member that has never run. */
     private static boolean isAssumed(TlsReport known) {
         return known.offer() != Offer.PENDING
                 && !known.required()
@@ -70,7 +70,10 @@ record ClusterTls(String roots, SortedMap<InstanceId, TlsReport> members) {
         return new ClusterTls(String.join("", all.toList()), members);
     }
 
-    /** With the roots of the present CA, and the earlier ones for as long as a member may serve a certificate of theirs. */
+    /**
+     * Adds the roots of the present CA, and keeps earlier roots for as long as a member may serve a certificate of
+     * theirs.
+     */
     ClusterTls trusting(String pem, String issuer, NodeProfile profile) {
         var isThrough =
                 withCertificates(profile).allMatch(member -> member.issuer().equals(issuer));
@@ -102,7 +105,7 @@ record ClusterTls(String roots, SortedMap<InstanceId, TlsReport> members) {
         return new ClusterTls(roots, next);
     }
 
-    /** A member of which nothing is known has never run, so it starts as the cluster is declared. */
+    /** A member without a report has never run, so it starts as the cluster is declared. */
     private static TlsReport unbuilt(ClusterSettings settings) {
         var offer = settings.parameters().containsKey("ssl_cert_file") ? Offer.OWN : Offer.ISSUED;
         return new TlsReport(settings.usesTls() ? offer : Offer.PENDING, false, settings.usesHttps(), "", "");
@@ -130,7 +133,7 @@ record ClusterTls(String roots, SortedMap<InstanceId, TlsReport> members) {
         return ids(profile).filter(this::hasCertificate).map(this::of);
     }
 
-    /** Whether it may be serving one. */
+    /** Whether the member may be serving a certificate. */
     private boolean hasCertificate(InstanceId member) {
         return of(member).offer() != Offer.PENDING
                 || of(member).required()
@@ -144,7 +147,7 @@ record ClusterTls(String roots, SortedMap<InstanceId, TlsReport> members) {
                 .anyMatch(root -> root.getSubjectX500Principal().equals(last.getIssuerX500Principal()));
     }
 
-    /** What that member has confirmed earlier says nothing of other roots or another certificate that it is about to get. */
+    /** Drops the member's confirmation of roots or a certificate that {@code config} replaces. */
     ClusterTls sending(InstanceId member, TlsConfig config) {
         var known = of(member);
         return confirmed(

@@ -45,7 +45,7 @@ public final class ConfigurationGuard {
     private final Map<InstanceId, HostConfiguration> newerOnHost = new ConcurrentHashMap<>();
     private final Map<ClusterName, NewerConfiguration> newestInCluster = new ConcurrentHashMap<>();
 
-    /** One whose configurations have no certificates. */
+    /** A guard whose configurations have no certificates. */
     public ConfigurationGuard(SecretStore secrets, History history, InstantSource clock) {
         this(secrets, history, clock, Optional.empty());
     }
@@ -68,7 +68,7 @@ public final class ConfigurationGuard {
         return certificates;
     }
 
-    /** Once is enough: from then on the host has its configurations from this journal. */
+    /** One inspection is enough, because afterwards the host gets its configurations from this journal. */
     boolean hasInspected(InstanceId instance) {
         return inspected.contains(instance);
     }

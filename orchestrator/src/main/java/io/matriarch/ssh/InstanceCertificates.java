@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Issues and renews the certificates of instances, and keeps them and each {@link ClusterTls} in the secret store. What a configuration
- * implies is stored before it is returned. Calls block, unless they say otherwise.
+ * Issues and renews the certificates of instances, and keeps them and each {@link ClusterTls} in the secret store. What
+ * a configuration implies is stored before it is returned. Calls block, except where noted.
  */
 final class InstanceCertificates {
 
@@ -152,7 +152,7 @@ final class InstanceCertificates {
                 });
     }
 
-    /** Of another CA. That CA may have been dropped while TLS was off. */
+    /** Whether a certificate of another CA may stay. That CA may have been dropped while TLS was off. */
     private boolean mayStay(Stored stored, ClusterTls cluster, NodeProfile profile) {
         return cluster.trusts(stored.certificate().chainPem())
                 && (stored.keptUnder().equals(Optional.of(issuer)) || !cluster.isTrustedByAll(profile));

@@ -3,7 +3,7 @@ package io.matriarch.ssh;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Separates a command's output from what the login shell has printed before it, as a .bashrc may. */
+/** Separates a command's output from what the login shell has printed before it, for example from {@code .bashrc}. */
 final class OutputStart {
     /** Its first character occurs only once, so a search never has to go back. */
     private static final String MARK = "@matriarch-output:";

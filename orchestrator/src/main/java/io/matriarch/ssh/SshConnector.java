@@ -124,8 +124,8 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
     }
 
     /**
-     * Goes the way of the link, for no other need be open. PostgreSQL's port comes first, because sshd logs a connection without a login and
-     * may penalize its source.
+     * Probes by the route of the link, because a firewall may block any other. PostgreSQL's port comes first, because
+     * sshd logs a connection without a login and may penalize its source.
      */
     @Override
     public void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener) {
@@ -180,7 +180,7 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
         return routes.connect(profile);
     }
 
-    /** Beside the agent's session. A host that boots may refuse it, which is not remembered. */
+    /** A session beside the agent's. A booting host may refuse it, which does not change the remembered route. */
     SshSession connectAside(NodeProfile profile) throws SshFailure {
         return routes.connect(profile, Duration.ofSeconds(5));
     }

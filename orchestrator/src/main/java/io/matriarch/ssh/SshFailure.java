@@ -2,7 +2,7 @@ package io.matriarch.ssh;
 
 import io.matriarch.node.NodeConnector.Reach;
 
-/** Why a link came to nothing: all that goes wrong below is translated into this, once. */
+/** Why an SSH connection or a call over it has failed. All errors of sshj are translated into this. */
 final class SshFailure extends Exception {
 
     private static final long serialVersionUID = 1;

@@ -7,12 +7,12 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The fence of last resort: over a connection of its own, without the agent's help. */
+/** Fences a host over its own SSH connection, without the agent's help. */
 record SshFence(SshSettings settings, AgentInstallation installation, SshRoutes routes) {
 
     private static final Logger LOG = LoggerFactory.getLogger(SshFence.class);
 
-    /** The script itself gives up after about 5 s for the agent and 2 s for PostgreSQL. */
+    /** The script itself times out after about 5 s for the agent and 2 s for PostgreSQL. */
     private static final Duration PATIENCE = Duration.ofSeconds(12);
 
     FenceOutcome strike(NodeProfile profile) {

@@ -22,24 +22,24 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
- * One life of a link: a thread that connects, attaches and then listens, and another that speaks. Whoever holds the link only
- * puts messages into a queue, so nothing here ever blocks an actor.
+ * One connection to an agent: a thread connects, attaches and then reads, and another writes. Callers only put messages
+ * into a queue, so nothing here blocks an actor.
  */
 final class SshLink implements Link {
 
     private static final Logger LOG = LoggerFactory.getLogger(SshLink.class);
 
-    /** Far more than a supervisor has to say to one agent. */
+    /** Far more than a supervisor ever queues for one agent. */
     private static final int UNSENT_MESSAGES = 1_024;
 
-    /** So long may the last words take at the end. */
+    /** How long the queued messages may take when the link is closed. */
     private static final Duration FAREWELL = Duration.ofMillis(500);
 
-    /** What the speaking thread is asked for. */
+    /** The entries of the writer's queue. */
     private sealed interface Outbound {
         record Say(ToAgent message) implements Outbound {}
 
-        /** Completed by the speaking thread, because the secret store blocks. */
+        /** The writer adds the secrets, because the secret store blocks. */
         record Configure(NodeProfile profile) implements Outbound {}
 
         /** The same for the last profile. */
@@ -60,10 +60,10 @@ final class SshLink implements Link {
     /** The last profile that the agent was sent. */
     private volatile NodeProfile current;
 
-    /** Guarded by this: whether the listener has heard the last word, or wants to hear none. */
+    /** Guarded by this: whether the link is lost or closed, after which the listener receives nothing. */
     private boolean over;
 
-    /** Guarded by this: whether the speaking thread runs, which then says the last words. */
+    /** Guarded by this: whether the writer runs, which then flushes the queue on closing. */
     private boolean attached;
 
     /** Guarded by this. */
@@ -94,7 +94,7 @@ final class SshLink implements Link {
         enqueue(new Outbound.Configure(changed));
     }
 
-    /** Says what was sent before, and ends; the listener hears nothing more. */
+    /** Sends the queued messages and closes. The listener receives nothing more. */
     @Override
     public void close() {
         synchronized (this) {
@@ -134,7 +134,7 @@ final class SshLink implements Link {
         return attached;
     }
 
-    /** The life of the link, on a thread of its own. */
+    /** Connects and reads until the link ends, on its own thread. */
     void live() {
         try (var _ = MDC.putCloseable("cluster", profile.instance().cluster().value());
                 var _ = MDC.putCloseable("node", profile.instance().value())) {
@@ -146,7 +146,7 @@ final class SshLink implements Link {
             Thread.currentThread().interrupt();
             lose(Reach.AGENT_UNREACHABLE, "the orchestrator is stopping");
         } catch (RuntimeException unexpected) {
-            // The end of a thread: nobody else would hear of it, and the supervisor would wait for ever.
+            // An uncaught exception would leave the supervisor waiting for ever.
             LOG.warn("link to {} failed", profile.instance(), unexpected);
             lose(Reach.AGENT_UNREACHABLE, "unexpected: " + unexpected);
         } finally {
@@ -233,7 +233,7 @@ final class SshLink implements Link {
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException unexpected) {
-            // The end of a thread, as above: the secret store may fail in many ways.
+            // The secret store can fail in many ways, and the supervisor has to learn of each.
             LOG.warn("cannot send to {} any more", profile.instance(), unexpected);
             lose(Reach.AGENT_UNREACHABLE, "unexpected: " + unexpected);
         }
@@ -244,7 +244,7 @@ final class SshLink implements Link {
         tell(new LinkEvent.Progress(step));
     }
 
-    /** Under the lock, so that nothing can be told after the last word. */
+    /** Synchronized, so that no event follows {@link LinkEvent.Lost}. */
     private synchronized void tell(LinkEvent event) {
         if (!over) {
             listener.accept(event);
@@ -258,7 +258,7 @@ final class SshLink implements Link {
                 listener.accept(new LinkEvent.Lost(reach, why));
             }
         }
-        // Lets the speaking thread go; when there is no room it has enough to fail at.
+        // Ends the writer. If the queue is full, the writer fails on the closed session instead.
         var _ = outbound.offer(new Outbound.End());
         closeSession();
     }

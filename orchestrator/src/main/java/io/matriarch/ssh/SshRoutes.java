@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** Connects to nodes, and remembers for each which {@link SshRoute} worked. */
 final class SshRoutes {
 
-    /** @param among the candidates at that time: with others the choice is made anew */
+    /** @param among the candidates at that time; if they change, the route is chosen again */
     private record Proven(List<SshRoute> among, SshRoute route, SshSession session) {}
 
     private final SshSettings settings;
@@ -43,7 +43,7 @@ final class SshRoutes {
         return session;
     }
 
-    /** For a fence, which has {@code patience} for all attempts together. */
+    /** For a fence: the timeout covers all attempts together. */
     SshSession connect(NodeProfile profile, Duration patience) throws SshFailure {
         var routes = known(profile)
                 .map(last -> List.of(last.route()))

@@ -37,7 +37,7 @@ final class SshSession implements AutoCloseable {
     private static final int UPLOAD_CHUNK_BYTES = 32 * 1024;
     private static final Duration UPLOAD_STALL = Duration.ofMinutes(2);
 
-    /** Whatever sshj would log comes as an exception too, and is told once, in our words. */
+    /** sshj also throws every error that it would log, and the caller reports those. */
     static final LoggerFactory SILENCE = new LoggerFactory() {
         @Override
         public Logger getLogger(String name) {
@@ -194,7 +194,7 @@ final class SshSession implements AutoCloseable {
         }
     }
 
-    /** The kernel's own keepalive, beside that of SSH: it also ends a connection on which nothing of ours is waiting. */
+    /** TCP keepalive in addition to SSH's, which also ends a connection on which nothing is being sent. */
     private static void noticeVanishedHost(Socket socket) throws IOException {
         socket.setTcpNoDelay(true);
         socket.setKeepAlive(true);
@@ -240,7 +240,10 @@ final class SshSession implements AutoCloseable {
         });
     }
 
-    /** Copies a file, which may take as long as it advances; {@code sent} hears how many bytes are under way. Without SFTP, which cannot sudo. */
+    /**
+     * Copies a file, with no limit while it makes progress; {@code sent} receives the bytes sent so far. It does not
+     * use SFTP, which cannot sudo.
+     */
     void upload(Path local, String remote, LongConsumer sent) throws SshFailure {
         var what = "uploading to " + remote + " on " + route.endpoint();
         try (var session = client.startSession();
@@ -276,11 +279,11 @@ final class SshSession implements AutoCloseable {
         }
     }
 
-    /** How opening a unix socket went. */
+    /** The result of opening a Unix socket. */
     sealed interface Opening {
         record Opened(Channel channel) implements Opening {}
 
-        /** Nobody listens there, or sshd may not go there. */
+        /** No process listens there, or sshd may not forward to it. */
         record NotOpened(String why) implements Opening {}
     }
 
@@ -322,7 +325,7 @@ final class SshSession implements AutoCloseable {
         }
     }
 
-    /** Ends the connection without another word to the other side, which may not listen any more. */
+    /** Closes the socket without a disconnect message, because the other side may have stopped reading. */
     private void abort() {
         try {
             var socket = outer.getSocket();
@@ -330,7 +333,7 @@ final class SshSession implements AutoCloseable {
                 socket.close();
             }
         } catch (IOException alreadyGone) {
-            // Nothing else can be done to a socket.
+            // It is closed either way.
         }
     }
 
@@ -371,7 +374,7 @@ final class SshSession implements AutoCloseable {
         return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
 
-    /** One word for any POSIX shell. */
+    /** Quotes one word for any POSIX shell. */
     static String quoted(String word) {
         return "'" + word.replace("'", "'\\''") + "'";
     }

@@ -36,7 +36,7 @@ public record SshSettings(
                 keepAliveEvery.toSeconds() > 0, "keepalives every %s: at least a second is needed", keepAliveEvery);
     }
 
-    /** With patience that suits a data centre. */
+    /** With timeouts that suit a data center. */
     public static SshSettings of(String user, int port, Path identityFile, Path knownHostsFile) {
         return new SshSettings(
                 user,

@@ -40,7 +40,7 @@ final class TrustedHosts implements HostKeyVerifier {
         this.known = known;
     }
 
-    /** Reads the file anew if it has changed, so that a key which somebody has just added counts at the next try. */
+    /** Reads the file again if it has changed, so that a newly added key counts at the next attempt. */
     static TrustedHosts readFrom(Path file) throws SshFailure {
         if (!Files.isReadable(file)) {
             throw new SshFailure(Reach.REFUSED, "the known-hosts file " + file + " cannot be read: no host is trusted");

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The events of roles, databases and privileges, for people. */
+/** The sentences for events about roles, databases and privileges. */
 final class CatalogSentences {
 
     private CatalogSentences() {}

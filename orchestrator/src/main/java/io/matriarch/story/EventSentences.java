@@ -99,7 +99,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Each event as people read it: a sentence, and for a decision below it what was known and what was made of it. */
+/** The text of each event: a sentence and, for a decision, lines with its evidence and candidates. */
 public final class EventSentences {
 
     private EventSentences() {}

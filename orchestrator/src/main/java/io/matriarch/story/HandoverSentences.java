@@ -5,7 +5,7 @@ import io.matriarch.protocol.event.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverStarted;
 import io.matriarch.protocol.event.HandoverStep;
 
-/** The events of adoptions and releases, for people. */
+/** The sentences for events of adoptions and releases. */
 final class HandoverSentences {
 
     private HandoverSentences() {}

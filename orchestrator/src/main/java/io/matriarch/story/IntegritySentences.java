@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The events of checks, drills, branches and damage, in words. */
+/** The sentences for events of checks, drills, branches and damaged pages. */
 final class IntegritySentences {
 
     private IntegritySentences() {}

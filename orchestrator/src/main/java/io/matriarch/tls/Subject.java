@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whom a certificate is for.
+ * The subject of a certificate.
  *
  * @param names the IP addresses and DNS names that clients may connect to
  * @param unit the organizational unit, for peers that check more than the issuer

@@ -24,7 +24,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** What orchestrators send to cluster actors on one another, and the answers, as JSON. All run the same version. */
+/**
+ * Serializes the requests between orchestrators, and their answers, as JSON. All orchestrators run the same version.
+ */
 public final class ClusterMessageSerializer extends SerializerWithStringManifest {
 
     private static final int IDENTIFIER = 4_711_002;

@@ -38,14 +38,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The clusters as sharded entities. An entity once started is remembered for ever, so nobody is sent there by a name that no
- * journal knows: only {@link ClusterCommand.Apply} and {@link ClusterCommand.Adopt} make a new one.
+ * The clusters as sharded entities. Akka remembers a started entity for ever, so no request is sent for a name that the
+ * journal lacks, except {@link ClusterCommand.Apply} and {@link ClusterCommand.Adopt}.
  */
 public final class ShardedClusters implements ClusterGateway {
 
     private static final EntityTypeKey<ClusterActor.Message> CLUSTERS =
             EntityTypeKey.create(ClusterActor.Message.class, "cluster");
-    /** A plan can do without. */
+    /** Short, because a plan does not need the answer. */
     private static final Duration DRIFT_PATIENCE = Duration.ofSeconds(5);
 
     private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(50);

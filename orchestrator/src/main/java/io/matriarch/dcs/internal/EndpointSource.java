@@ -22,7 +22,10 @@ record EndpointSource(List<String> configured, List<String> group, boolean group
                         configured.equals(configuredNow) && !groupNow.isEmpty() && (groupWins || changed));
     }
 
-    /** In place of {@code matriarch.etcd.endpoints}. An inventory cannot say {@code https}. */
+    /**
+     * The endpoints to use instead of {@code matriarch.etcd.endpoints}. An inventory cannot declare {@code https}, so
+     * the scheme is kept.
+     */
     List<String> endpoints() {
         var encrypted = configured.stream().anyMatch(url -> url.startsWith("https:"));
         return groupWins

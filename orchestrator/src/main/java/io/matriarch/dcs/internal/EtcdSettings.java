@@ -27,7 +27,10 @@ public record EtcdSettings(Supplier<EtcdChoice> server, SecretStore secrets) {
     private static final String SOURCE = "etcd/endpoint-source";
     private static final String LOGIN = "etcd/login";
 
-    /** Endpoints that have none in common with those in use count only once {@code apply} has checked them: they may be a copy's. */
+    /**
+     * Endpoints that have none in common with those in use may belong to a copy of the etcd, so they count only once
+     * {@code apply} has checked them.
+     */
     public EtcdConnection declared(ClusterName cluster, ClusterSettings settings) {
         var declared = unchecked(cluster, settings);
         return stored(cluster)
@@ -50,7 +53,7 @@ public record EtcdSettings(Supplier<EtcdChoice> server, SecretStore secrets) {
         secrets.put(cluster, ACCEPTED, new Secret(ProtocolJson.write(next.endpoints())));
     }
 
-    /** What {@code apply} would make it. */
+    /** The connection as it would be after {@code apply}. */
     EtcdConnection proposed(DeclaredCluster next, ClusterState state) {
         return declared(
                 state.name(),

@@ -11,7 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Who has asked for the operations that run. The journal stores callers beside the events, so the state does not know them. */
+/**
+ * The callers of the running operations. The journal stores callers beside the events, so the state does not have them.
+ */
 public final class OperationRequests {
 
     /** A caller's command. */
@@ -19,7 +21,7 @@ public final class OperationRequests {
 
     private final Map<OperationId, Request> requests = new LinkedHashMap<>();
 
-    /** Takes the next entry, which has made {@code after} of {@code before}. */
+    /** Adds the next entry, which has changed {@code before} into {@code after}. */
     public void add(EventLog.Entry entry, ClusterState before, ClusterState after) {
         var at = entry.event().at();
         if (entry.event() instanceof ScheduleTriggered triggered) {

@@ -4,12 +4,13 @@ import io.matriarch.node.NodeNews;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.function.Consumer;
 
-/** The parent of a supervisor. */
+/** Receives the messages of a supervisor. */
 @FunctionalInterface
 public interface NewsListener extends Consumer<NodeNews> {
 
     /**
-     * Offers a report on the link's thread, after all earlier news of that link have been passed on. Must not block or use a link.
+     * Offers a report on the link's thread, after all earlier messages of that link have been passed on. Must not block
+     * or use a link.
      *
      * @return false if it has to go through the supervisor
      */

@@ -7,7 +7,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What the plan of a {@code pg_pitr} cluster says of its recovery. The agent chooses again, by the timelines, which are not read here. */
+/**
+ * What the plan of a {@code pg_pitr} cluster says about its recovery. The agent chooses the backup again using the
+ * timelines, which are not read here.
+ */
 final class OriginForecast {
 
     private OriginForecast() {}

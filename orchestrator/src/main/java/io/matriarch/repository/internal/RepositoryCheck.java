@@ -54,7 +54,7 @@ public record RepositoryCheck(
 
     public record Probe(NodeProfile host, int repository, Secret configuration, ClusterName stanza) {
 
-        /** The repository of a copy may be its source's, where not even a test file is written. */
+        /** A cloned cluster may use its source's repository, where not even a test file may be written. */
         public boolean mayWrite() {
             return host.settings().inside().origin().isEmpty();
         }
@@ -80,13 +80,16 @@ public record RepositoryCheck(
             boolean outlastsNightly,
             Optional<String> mirrorNote) {
 
-        /** Without what has come of trying the repository. */
+        /** Only the findings about stored backups, without those of the test. */
         public Verdict ofListing() {
             return new Verdict(List.of(), List.of(), false, destroys, losing, outlastsNightly, mirrorNote);
         }
     }
 
-    /** From all hosts where something changes, and otherwise from new ones: a store that is down blocks no unrelated change. */
+    /**
+     * Probes from all hosts if the repository changes, and otherwise only from new hosts, so that a store that is down
+     * blocks no unrelated change.
+     */
     public List<Probe> probes() {
         var probes = new ArrayList<Probe>();
         for (var instance : declared.instances()) {
@@ -124,7 +127,7 @@ public record RepositoryCheck(
         return probes;
     }
 
-    /** Of a cluster that is about to be restored. */
+    /** The source of a new cluster that is about to be restored. */
     private Optional<Origin> origin() {
         return declared.settings().inside().origin().filter(_ -> present.isEmpty());
     }
@@ -226,7 +229,7 @@ public record RepositoryCheck(
                 stored.stream().flatMap(some -> some.mirrorNote().stream()).findFirst());
     }
 
-    /** One that exists cannot change its passphrase, and a copy may have to read its source's. */
+    /** An existing repository cannot change its passphrase, and a cloned cluster may have to read its source's. */
     private boolean getsPublishedPassphrase(Probe probe, List<Result> results) {
         var line = BackrestOptions.prefix(1) + "cipher-pass=" + PublishedPasswords.PASSPHRASE;
         return probe.mayWrite()

@@ -36,7 +36,7 @@ record StoredBackups(RepositoryCheck check, int repository, List<RepositoryHosts
                 .flatMap(old -> BackrestOptions.retentionAt(old, location()));
     }
 
-    /** A new copy expires nothing before a takeover, which has a plan of its own. */
+    /** A new clone of a cluster expires nothing before a takeover, which has a plan of its own. */
     private boolean expires() {
         return BackrestOptions.expires(check.backups()) && !isNewCopy();
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Has the steps of an adoption or a release carried out, one at a time. Part of the cluster actor: not to be touched from anywhere else. */
+/** Runs the steps of an adoption or a release, one at a time. Only the cluster actor's thread may call it. */
 public final class HandoverDriver {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(3);
@@ -41,13 +41,13 @@ public final class HandoverDriver {
     private Optional<Result> result = Optional.empty();
     private Instant notBefore = Instant.MIN;
 
-    /** @param inActor runs something in the actor's turn, after which the actor reacts */
+    /** @param inActor runs a step on the actor's thread, after which the actor reacts */
     public HandoverDriver(HandoverWork work, Consumer<Runnable> inActor) {
         this.work = work;
         this.inActor = inActor;
     }
 
-    /** What takes the place of all other reactions; empty where they go on. */
+    /** The reaction that replaces all others; empty if the usual reactions apply. */
     public Optional<Reaction> react(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
         return state.handover()
                 .map(handover -> {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
-/** What a cluster's actor tells the operator who reads the log. */
+/** The log lines of a cluster actor. */
 public final class ClusterLog {
 
     private final ClusterName name;

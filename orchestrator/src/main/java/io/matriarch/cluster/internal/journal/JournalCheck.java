@@ -7,14 +7,17 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Asks for the last sequence number of one cluster, again and again, outside its actor. One question at a time: a slow database is not asked more. */
+/**
+ * Polls the journal for the last sequence number of one cluster, outside its actor. Only one query runs at a time, to
+ * spare a slow database.
+ */
 public final class JournalCheck {
 
     private static final Duration EVERY = Duration.ofSeconds(5);
-    /** A question that has not been answered by then never will be, or by a database that is busy enough. */
+    /** After this, a query counts as lost and is sent again. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** @param written the actor's own number before the question */
+    /** @param written the actor's own sequence number before the query */
     public record Head(long last, long written) {}
 
     private final ActorSystem<?> system;

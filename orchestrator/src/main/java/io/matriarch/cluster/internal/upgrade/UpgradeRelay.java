@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** Sends the outstanding steps of a major upgrade, again and again until they are answered. Part of the actor. */
+/**
+ * Sends the outstanding steps of a major upgrade, and repeats them until they are answered. Only the cluster actor's
+ * thread may call it.
+ */
 public final class UpgradeRelay {
 
     private static final Duration REPEAT_AFTER = Duration.ofSeconds(2);

@@ -53,7 +53,7 @@ public final class AccessNotices {
 
     /**
      * @param current every cluster that was ever registered, whatever its lifecycle
-     * @param reported the roles that get past a rule, by their agents
+     * @param reported the roles that bypass a rule, as the agents report them
      */
     public static Inventory decided(
             Inventory inventory, Map<ClusterName, ClusterState> current, Map<ClusterName, List<String>> reported) {
@@ -97,7 +97,7 @@ public final class AccessNotices {
         return Declarations.with(declared, settings.withNamed(named));
     }
 
-    /** With a step for each cluster in which somebody loses access, although its inventory may be unchanged. */
+    /** Adds a step for each cluster in which a role loses access, even if its inventory is unchanged. */
     public static ApplyPlan withSteps(ApplyPlan plan, Inventory inventory, Map<ClusterName, ClusterState> current) {
         var steps = new ArrayList<>(plan.steps());
         inventory.clusters().forEach((name, declared) -> {
@@ -112,12 +112,12 @@ public final class AccessNotices {
         return new ApplyPlan(steps);
     }
 
-    /** Who loses access if {@code declared} is the first apply since PgBouncer's rules are derived. */
+    /** The roles that lose access if {@code declared} is the first apply that derives PgBouncer's rules. */
     private static SortedSet<String> losing(ClusterSpec declared, ClusterState state) {
         return isBehind(state) ? lost(declared.settings(), declared.instances()) : new TreeSet<>();
     }
 
-    /** Who gets past a rule now, by the declaration and by the agents' conditions. */
+    /** The roles that bypass a rule now, by the declaration and by the agents' conditions. */
     public static SortedSet<String> bypassing(ClusterState state, List<String> reported) {
         var roles = new TreeSet<String>();
         if (isBehind(state)) {

@@ -23,7 +23,7 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the steps of {@link Waves}, on one orchestrator. It remembers nothing, so any other can go on. */
+/** Runs the steps of {@link Waves}, on one orchestrator. It keeps no state, so any other orchestrator can continue. */
 public final class HostCoordinator implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostCoordinator.class);
@@ -79,7 +79,10 @@ public final class HostCoordinator implements AutoCloseable {
         }
     }
 
-    /** Returns whether any host is busy. Unless every cluster answers, nothing is known of the budgets, and nothing is done. */
+    /**
+     * Returns whether any host is busy. It does nothing unless every cluster answers, because the budgets are unknown
+     * then.
+     */
     private boolean advance() {
         if (FleetHost.of(states(changed)).stream().noneMatch(FleetHost::isBusy)) {
             return false;

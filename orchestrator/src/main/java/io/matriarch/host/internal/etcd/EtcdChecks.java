@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Judges one etcd cluster.
+ * Checks one etcd cluster.
  *
  * @param retentions the auto-compaction retention of each member whose host could be surveyed; {@code 0} is off
  * @param declaredQuotaBytes {@code pg_etcd_quota}

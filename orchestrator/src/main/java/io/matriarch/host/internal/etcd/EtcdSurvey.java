@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks and judges every etcd that the clusters of a topology use. */
+/** Queries and checks every etcd that the clusters of a topology use. */
 public record EtcdSurvey(Installation installation, Topology topology) {
 
     /** One etcd. */

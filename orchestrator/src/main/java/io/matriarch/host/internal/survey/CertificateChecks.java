@@ -8,7 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 
-/** Judges the expiry of etcd's certificates. */
+/** Checks the expiry of etcd's certificates. */
 public record CertificateChecks(Instant now) {
 
     private static final String REMEDY = "run matriarch prepare INVENTORY if it has set this etcd up, or else renew it;"

@@ -20,11 +20,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The two ways into a host: the orchestrator's own, and an administrator's with sudo to root.
+ * The two logins to a host: the orchestrator's own, and an administrator's with sudo to root.
  *
  * @param orchestrator the server's SSH settings
  * @param operator the user who runs the command, whose name and keys are the administrator's by default
- * @param acceptedKeys the administrator's key that each host has accepted. It is tried first, because sshd blocks a source after a few refused logins
+ * @param acceptedKeys the administrator's key that each host has accepted. It is tried first, because sshd blocks a
+ *     source after a few refused logins
  */
 public record Logins(SshSettings orchestrator, Options options, Account operator, Map<NodeAddress, Path> acceptedKeys) {
 
