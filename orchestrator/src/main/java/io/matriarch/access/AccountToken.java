@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Where a server without a configured token keeps its own, so that the command line of the same account finds it. */
+/** The default token file of a server without a configured token. The command line of the same OS user reads it. */
 public final class AccountToken {
     private AccountToken() {}
 

@@ -5,15 +5,15 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 
 /**
- * Counts the requests that were denied before their caller was known, by address and minute. It is asked only about a request that has
- * failed, so it never keeps a valid token out.
+ * Counts requests that failed authentication, by address and minute. Only failed requests are counted or refused, so a
+ * valid token is never locked out.
  */
 public final class FailedLogins {
 
     public static final int MOST_PER_ADDRESS = 10;
     public static final Duration WINDOW = Duration.ofMinutes(1);
 
-    /** For a sender with many addresses. */
+    /** Limits a sender that has many addresses. */
     private static final int MOST_OF_ALL_ADDRESSES = 600;
 
     private static final int ADDRESSES_KEPT = 4_096;
@@ -21,8 +21,8 @@ public final class FailedLogins {
     /**
      * What to do about one failure.
      *
-     * @param overLimit then it gets status 429, and no line in the log
-     * @param unlogged how many were over the limit since the last that was not
+     * @param overLimit if true, the request gets status 429 and is not logged
+     * @param unlogged the number of failures over the limit since the last logged one
      */
     public record Verdict(boolean overLimit, Duration retryAfter, long unlogged) {}
 

@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The connections that have not yet shown a valid token. When there are too many, a new one displaces the oldest of the address that has
- * the most. Refusing the new one instead would let anybody keep all clients out with idle connections.
+ * The connections that have not yet sent a valid token. When there are too many, a new one displaces the oldest of the
+ * address that has the most. If new ones were refused instead, idle connections could lock out all clients.
  *
  * @param <C> a connection
  */
 public final class PendingConnections<C> {
 
-    /** A client needs this long to send its request; a burst of them waits in the kernel's backlog meanwhile. */
+    /** Time for a client to send its request. A burst of connections waits in the kernel's backlog meanwhile. */
     private static final Duration GRACE = Duration.ofMillis(250);
 
     private record Opened(String address, long atNanos) {}

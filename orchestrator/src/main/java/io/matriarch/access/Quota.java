@@ -5,14 +5,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A limited amount of something, such as connections, that callers take from and give back. */
+/** A limited resource, such as connections, that callers acquire and release. */
 public final class Quota {
 
-    /** What a caller has taken. */
+    /** The amount that one caller has acquired. */
     @FunctionalInterface
     public interface Share {
 
-        /** Only the first call counts. */
+        /** Idempotent. */
         void release();
     }
 

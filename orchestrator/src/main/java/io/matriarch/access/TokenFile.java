@@ -44,7 +44,10 @@ public record TokenFile(Path path) {
         return read();
     }
 
-    /** A link gives the file its name when it is complete, and never replaces another's. */
+    /**
+     * Writes a temporary file and hard-links it, so the file appears complete and never replaces that of another
+     * process.
+     */
     private void create(Secret token) throws IOException {
         var directory = Files.createDirectories(
                 Objects.requireNonNull(path.toAbsolutePath().getParent()));
@@ -57,7 +60,7 @@ public record TokenFile(Path path) {
             Files.writeString(part, token.value() + "\n", StandardOpenOption.WRITE, StandardOpenOption.SYNC);
             Files.createLink(path, part);
         } catch (FileAlreadyExistsException byAnotherProcess) {
-            // Its token is read instead.
+            // The other process's token is read instead.
         } finally {
             Files.delete(part);
         }

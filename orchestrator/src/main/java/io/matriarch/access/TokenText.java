@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /** The text of the tokens that Matriarch generates: a prefix that secret scanners can search for, and 256 random bits in hex. */
 public final class TokenText {
 
-    /** For the names of tokens. */
+    /** The rule for token names, as shown in errors. */
     public static final String NAME_RULE =
             "a token name must be 1 to 63 letters, digits and . _ @ -, start with a letter or digit,"
                     + " and be neither anonymous, config-token nor a token";
@@ -33,7 +33,7 @@ public final class TokenText {
         return new Secret(PREFIX + HexFormat.of().formatHex(bytes));
     }
 
-    /** Whether it is meant as a generated token, even if it was cut short. */
+    /** Whether the text looks like a generated token, even a truncated one. */
     public static boolean hasPrefix(String text) {
         return text.startsWith(PREFIX);
     }
@@ -42,7 +42,7 @@ public final class TokenText {
         return WHOLE.matcher(text).matches();
     }
 
-    /** Names are shown everywhere, so none may be a token, or pass for a caller that has no named token. */
+    /** Names appear in logs and events, so a name must not contain a token or equal the name of a built-in caller. */
     public static boolean isName(String text) {
         return text.matches(NAME_PATTERN)
                 && !PART.matcher(text).find()

@@ -30,7 +30,7 @@ public final class TokenVerifier {
 
     /** What the token is needed for. */
     public enum Use {
-        /** Never allowed by an earlier read. */
+        /** A request that changes something. It never relies on an earlier read. */
         CHANGE(Duration.ZERO, Duration.ofSeconds(5), Duration.ZERO),
         READ(Duration.ZERO, Duration.ofSeconds(1), WITHOUT_JOURNAL),
         /** The repeated check of a response that is being sent. */
@@ -51,7 +51,7 @@ public final class TokenVerifier {
         }
     }
 
-    /** What is known about a hash. */
+    /** The result of looking up a token's hash. */
     public sealed interface Lookup {
 
         /** It may have expired or been revoked. */

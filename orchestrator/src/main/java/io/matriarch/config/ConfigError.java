@@ -1,13 +1,12 @@
 package io.matriarch.config;
 
 /**
- * One reason why a configuration is refused.
+ * One error in a configuration.
  *
- * @param file where it stands
  * @param key the whole key, such as {@code matriarch.http.listen}; empty when the file could not be read that far
- * @param line from 1; 0 when unknown
- * @param value what stands there, starred out where it is a secret; empty when nothing does
- * @param rule what should stand there
+ * @param line 1-based; 0 if unknown
+ * @param value the invalid value, masked if it is a secret; empty if there is none
+ * @param rule what is expected instead
  */
 public record ConfigError(String file, String key, int line, String value, String rule) {
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** A file, or none, to {@link MatriarchConfig}, or to every reason why not. */
+/** Loads a configuration file into a {@link MatriarchConfig}, or reports all of its errors. */
 public final class ConfigLoader {
 
     static final String ROOT = "matriarch";
@@ -56,7 +56,7 @@ public final class ConfigLoader {
         }
     }
 
-    /** Every key there is, from {@code reference.conf}. */
+    /** All valid keys, from {@code reference.conf}. */
     static SortedSet<String> knownKeys() {
         var keys = new TreeSet<String>();
         leaves("", reference().root(), keys);
@@ -120,7 +120,7 @@ public final class ConfigLoader {
         return Math.max(0, fromOrigin);
     }
 
-    /** Messages of the library quote what stands in the file, which may be a secret: what is in quotes is left out. */
+    /** The library's messages quote the file, which may hold secrets, so quoted text is removed. */
     private static Invalid unreadable(String file, ConfigException e) {
         var line = e.origin() == null ? 0 : line(e.origin().lineNumber());
         var message =

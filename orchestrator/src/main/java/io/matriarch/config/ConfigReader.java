@@ -28,7 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Every key of {@code reference.conf}, its rule, and what keys have to agree on. */
+/** Reads and validates each key of {@code reference.conf}, and checks the rules that span several keys. */
 final class ConfigReader {
 
     static final String TOKEN_VARIABLE = "MATRIARCH_TOKEN";
@@ -97,7 +97,6 @@ final class ConfigReader {
                         text -> SettingReader.matching(text, "[A-Za-z0-9.:-]{1,253}")));
     }
 
-    /** Only the server has to have it, and says why it cannot. */
     private boolean flag(String key) {
         return settings.required(
                 key,
@@ -198,7 +197,7 @@ final class ConfigReader {
         }
     }
 
-    /** Quotes nothing of it. */
+    /** Errors never quote the key file. */
     private Path privateKey(String text) {
         var file = readableFile(text);
         try {
@@ -209,7 +208,7 @@ final class ConfigReader {
         }
     }
 
-    /** One of two that are of no use without each other. */
+    /** Reports an error if only one of two keys that require each other is set. */
     private void refuseHalf(String one, String other) {
         if (settings.isGiven(one) != settings.isGiven(other)) {
             var alone = settings.isGiven(one);
@@ -256,7 +255,7 @@ final class ConfigReader {
                 Listen.parse(address.matches(".*:[0-9]+") ? address : address + ":22"));
     }
 
-    /** A default that is not there yet is no mistake of the file's; one that the file names is. */
+    /** The default file may be missing; a configured one must be readable. */
     private Path knownHosts() {
         var key = "ssh.known-hosts";
         return settings.optional(
@@ -272,7 +271,7 @@ final class ConfigReader {
         return file;
     }
 
-    /** {@code ~/} is the home directory; {@code Path.of} throws an IllegalArgumentException where that is no path. */
+    /** Expands {@code ~/} to the home directory. Throws an IllegalArgumentException for an invalid path. */
     private Path path(String text) {
         return Path.of(
                 text.startsWith("~/")

@@ -3,17 +3,17 @@ package io.matriarch.config;
 import com.typesafe.config.Config;
 import java.util.List;
 
-/** What came of loading a configuration: all of it, or none. */
+/** The result of loading a configuration: either all of it, or its errors. */
 public sealed interface ConfigReading {
 
     /**
-     * It is fine.
+     * A valid configuration.
      *
-     * @param others what the file says beside {@code matriarch}, such as settings of Akka, without anybody's defaults
+     * @param others the file's settings outside {@code matriarch}, such as Akka's, without defaults
      */
     record Loaded(MatriarchConfig config, Config others) implements ConfigReading {}
 
-    /** It is not, for all of these reasons. */
+    /** All errors of an invalid configuration. */
     record Invalid(List<ConfigError> errors) implements ConfigReading {
         public Invalid {
             errors = List.copyOf(errors);

@@ -21,7 +21,7 @@ public record Listen(String host, int port) {
     /**
      * Reads {@code 127.0.0.1:7400}.
      *
-     * @throws IllegalArgumentException when it is anything else
+     * @throws IllegalArgumentException if the text is not host:port
      */
     public static Listen parse(String text) {
         Require.that(text.matches("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9._-]+):[0-9]{1,5}"), "'%s': %s", text, RULE);
@@ -32,7 +32,7 @@ public record Listen(String host, int port) {
                 Integer.parseInt(text.substring(colon + 1)));
     }
 
-    /** Whether only this machine can reach it, as far as its spelling tells; names are not looked up. */
+    /** Whether the host is localhost or a loopback literal. Names are not resolved. */
     public boolean isLoopback() {
         return isLoopback(host);
     }

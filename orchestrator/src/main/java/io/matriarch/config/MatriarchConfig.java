@@ -67,12 +67,12 @@ public record MatriarchConfig(
     }
 
     /**
-     * Where leases are kept.
+     * The etcd that holds the leader keys.
      *
-     * @param endpoints URLs; empty when the inventory's group {@code etcd} has to be taken
-     * @param caFile who signs for etcd, in PEM
-     * @param identity what is shown to etcd
-     * @param login a user of etcd's
+     * @param endpoints URLs; empty to use the inventory's group {@code etcd}
+     * @param caFile the CA of etcd's certificates, in PEM
+     * @param identity the client certificate
+     * @param login an etcd user and its password
      */
     public record Etcd(
             List<String> endpoints,
@@ -90,7 +90,7 @@ public record MatriarchConfig(
     /**
      * How nodes are reached.
      *
-     * @param identityFile the usual ones in {@code ~/.ssh} when absent
+     * @param identityFile if absent, the default keys in {@code ~/.ssh}
      */
     public record Ssh(
             String user,
@@ -105,16 +105,16 @@ public record MatriarchConfig(
         public record JumpHost(Optional<String> user, Listen address) {}
     }
 
-    /** Where things are on the nodes. */
+    /** Paths on the database hosts. */
     public record Node(String baseDirectory, Optional<String> javaHome) {}
 
     /** PostgreSQL on the nodes. */
     public record Postgres(Optional<String> binDirectory) {}
 
-    /** What Prometheus is told, in files. */
+    /** Where Prometheus's file_sd target files are written. */
     public record Monitoring(Path targetsDirectory) {}
 
-    /** What dnsmasq is told, in files. */
+    /** Where dnsmasq's hosts files are written. */
     public record Dns(Path hostsDirectory) {}
 
     /**

@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Single settings as the types they should have. A wrong one is an error, and the default stands in. */
+/** Reads single settings with their types. An invalid value is recorded as an error and replaced by the default. */
 final class SettingReader {
 
     private final String file;
@@ -18,11 +18,7 @@ final class SettingReader {
     private final List<ConfigError> errors;
     private final SortedSet<String> keysRead = new TreeSet<>();
 
-    /**
-     * A reader of what is given over what is in the reference.
-     *
-     * @param errors what is found is added here
-     */
+    /** @param errors receives the errors */
     SettingReader(String file, Config given, Config reference, List<ConfigError> errors) {
         this.file = file;
         this.given = given;
@@ -34,7 +30,7 @@ final class SettingReader {
         return keysRead;
     }
 
-    /** Whether the file itself has it. */
+    /** Whether the file sets the key. */
     boolean isGiven(String key) {
         try {
             return given.hasPath(key);
@@ -48,7 +44,7 @@ final class SettingReader {
         return optional(key, rule, read).orElseGet(() -> read.apply(reference.getString(key)));
     }
 
-    /** A setting that may have none. */
+    /** An optional setting. */
     <T> Optional<T> optional(String key, String rule, Function<String, T> read) {
         keysRead.add(key);
         if (!isGiven(key)) {
@@ -62,7 +58,7 @@ final class SettingReader {
         }
     }
 
-    /** A password or token: never shown, whatever is wrong with it. */
+    /** A password or token, which errors never show. */
     Optional<Secret> secret(String key, String rule, String shape) {
         return optional(key, rule, text -> new Secret(matching(text, shape)));
     }
@@ -115,9 +111,9 @@ final class SettingReader {
     }
 
     /**
-     * The text itself.
+     * Returns {@code text} if it matches the regular expression {@code shape}.
      *
-     * @throws IllegalArgumentException when it has another shape, without quoting it
+     * @throws IllegalArgumentException otherwise; the message does not quote the text
      */
     static String matching(String text, String shape) {
         if (!text.matches(shape)) {
@@ -129,7 +125,7 @@ final class SettingReader {
     /**
      * An integer from {@code least} to {@code most}.
      *
-     * @throws IllegalArgumentException when it is anything else
+     * @throws IllegalArgumentException for any other text
      */
     static int integer(String text, int least, int most) {
         var value = Integer.parseInt(text);

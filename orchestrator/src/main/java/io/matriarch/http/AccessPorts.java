@@ -6,7 +6,7 @@ import io.matriarch.persistence.token.JdbcTokenStore;
 import io.matriarch.persistence.token.TokenStore;
 import javax.sql.DataSource;
 
-/** Who may call the API, and the record of who has. */
+/** The token store and the audit log. */
 public record AccessPorts(TokenStore tokens, AuditLog audit) {
 
     /** In the journal's database, for all orchestrators. */

@@ -5,7 +5,7 @@ import io.matriarch.tls.TlsEndpoint;
 import java.util.Optional;
 
 /**
- * The API's part in TLS.
+ * The TLS configuration of the API.
  *
  * @param authority the CA that it exports
  * @param endpoint absent for plain HTTP

@@ -45,12 +45,13 @@ import javax.net.ssl.SSLEngine;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
- * Accepts connections within the {@link Limits}, and puts TLS and Akka's HTTP layer on each. Akka's own listener would stop accepting at its
- * limit, whoever holds the open connections, and would parse half a megabyte of headers from anybody.
+ * Accepts connections within the {@link Limits}, and puts TLS and Akka's HTTP layer on each. Akka's own listener would
+ * stop accepting at its limit even if unauthenticated clients hold all connections, and would parse half a megabyte of
+ * their headers.
  */
 final class Connections {
 
-    /** A burst of connections waits there for its turn. */
+    /** The kernel's accept queue, in which a burst of connections waits. */
     private static final int BACKLOG = 1_024;
 
     /** As in Akka's own listener: without the delay a cancellation can overtake the response that explains it. */
@@ -148,7 +149,7 @@ final class Connections {
         return request.withUri(request.getUri().scheme("https"));
     }
 
-    /** One TCP connection. It is pending until a request on it has a caller. */
+    /** One TCP connection. It is pending until a request on it is authenticated. */
     final class Connection {
 
         private final SharedKillSwitch killSwitch = KillSwitches.shared("connection");

@@ -22,7 +22,7 @@ final class DeniedCalls {
         this.failedLogins = failedLogins;
     }
 
-    /** For a request that has no caller. Returns what to answer. */
+    /** For a request that failed authentication. Returns the rejection to send. */
     Rejection withoutCaller(HttpRequest request, Rejection rejection) {
         if (rejection.fault().equals(Fault.NOT_READY)) {
             return rejection;

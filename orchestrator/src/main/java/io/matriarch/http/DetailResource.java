@@ -22,7 +22,7 @@ final class DetailResource {
     private static final Parameter LIMIT =
             Parameter.query("limit", long.class, "").atLeast(1).atMost(1_000).byDefault(1_000);
 
-    /** Read before a page, because the words for an event can depend on earlier ones. */
+    /** Events read before a page, because an event's sentence can depend on earlier events. */
     private static final int CONTEXT_EVENTS = 20;
 
     private final ClusterGateway gateway;

@@ -22,10 +22,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Who may ask at all.
+ * Authenticates requests.
  *
- * <p>A server on loopback without a token trusts the people of its machine, not the web pages in their browsers: a page of
- * another site may not act, and a name that a foreign DNS server points at this machine is not ours.
+ * <p>A server on loopback without a token trusts local users, but not the web pages in their browsers. So it refuses
+ * cross-origin requests, and a Host header with a foreign name (DNS rebinding).
  */
 final class Guard {
 
@@ -44,9 +44,9 @@ final class Guard {
     }
 
     /**
-     * Who has sent the request. Fails with a {@link Rejection} when it may not pass. The configured token needs no journal.
+     * Returns the caller, or fails with a {@link Rejection}. Checking the configured token does not read the journal.
      *
-     * @param open whether its route requires no token; then none is looked at
+     * @param open whether the route requires no token; a token is then ignored
      */
     CompletionStage<Login> admit(HttpRequest request, boolean open) {
         return CompletableFuture.completedStage(request).thenCompose(_ -> {

@@ -135,7 +135,7 @@ public final class HttpApi implements AutoCloseable {
                 });
     }
 
-    /** Every route of the API, for the tests that generate and check its document. */
+    /** All routes, for {@code /v1/whoami} and the tests that generate the OpenAPI document. */
     List<Route> routes() {
         return routes;
     }
@@ -195,7 +195,7 @@ public final class HttpApi implements AutoCloseable {
             return api.routes();
         }
 
-        /** Accepts nothing more, waits up to 25 s for the requests that are running, then closes all connections. */
+        /** Stops accepting connections, waits up to 25 s for running requests, then closes all connections. */
         public CompletionStage<Void> stop() {
             if (system.getWhenTerminated().toCompletableFuture().isDone()) {
                 api.close();
@@ -204,7 +204,7 @@ public final class HttpApi implements AutoCloseable {
             return binding.unbind().thenCompose(_ -> drained()).thenRun(api::close);
         }
 
-        /** A moment is left for the responses that are made but not yet written. */
+        /** Waits another second for responses that are complete but not yet written. */
         private CompletionStage<Void> drained() {
             var idle = api.router.whenIdle();
             return idle.toCompletableFuture().isDone()

@@ -15,9 +15,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * What the API needs of the rest.
+ * The API's dependencies.
  *
- * @param ready whether the journal can be reached and the clusters are recovered; asked on every request, must not block
+ * @param ready whether the journal can be reached and the clusters are recovered; asked on every request, must not
+ *     block
  */
 public record HttpPorts(
         ClusterGateway gateway,

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the API listens and what it asks of callers.
+ * The API's listen address and authentication.
  *
- * @param host a name or an address; with no token it has to be the machine's own loopback
+ * @param host a name or an address; must be loopback if there is no token
  * @param port 0 for any free one
- * @param token what callers have to show as {@code Authorization: Bearer}; nobody has to when absent
- * @param tls whether it speaks HTTPS in place of HTTP
+ * @param token required as {@code Authorization: Bearer}; if absent, the API requires no token
+ * @param tls whether it serves HTTPS instead of HTTP
  * @param names for its certificate, besides the addresses that it listens on
  */
 public record HttpSettings(String host, int port, Optional<Secret> token, boolean tls, List<String> names) {

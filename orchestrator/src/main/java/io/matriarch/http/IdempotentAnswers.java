@@ -42,7 +42,7 @@ final class IdempotentAnswers {
 
     private static final Logger LOG = LoggerFactory.getLogger(IdempotentAnswers.class);
     private static final Duration POLL = Duration.ofMillis(200);
-    /** 115 s, for which the first request may still begin its command. */
+    /** Polls for 115 s, during which the first request may still start its command. */
     private static final int POLLS = 575;
 
     private static final Duration BETWEEN_WRITES = Duration.ofSeconds(1);
@@ -80,7 +80,7 @@ final class IdempotentAnswers {
                         .orElseGet(() -> work.get().thenApplyAsync(response -> keep(attempt, response), blocking)));
     }
 
-    /** Empty when {@code attempt} has got the key. Waits while another attempt runs. */
+    /** Empty if {@code attempt} has claimed the key. Waits while another attempt runs. */
     private Optional<Response> earlierResponse(Attempt attempt) {
         for (var poll = 0; poll < POLLS; poll++) {
             var claim = claim(attempt);

@@ -18,18 +18,18 @@ final class Limits {
     static final int CONNECTIONS = 512;
     static final int CONNECTIONS_PER_TOKEN = 256;
 
-    /** Dashboards cannot keep an operator out. */
+    /** Reserved so that dashboards cannot lock out an operator. */
     static final int CONNECTIONS_NOT_FOR_VIEWERS = 64;
 
     /** Event streams and downloads. */
     static final int STREAMS = 272;
 
-    /** Dashboards cannot keep a backup of the journal or an audit export out. */
+    /** Reserved so that dashboards cannot block a journal backup or an audit export. */
     static final int STREAMS_NOT_FOR_VIEWERS = 16;
 
     static final int STREAMS_PER_TOKEN = 128;
 
-    /** Of all bodies above {@link io.matriarch.http.internal.route.Route#SMALL_BODY} together: two of the largest inventories. */
+    /** The total size of all bodies above {@link Route#SMALL_BODY}: two of the largest inventories. */
     static final long LARGE_BODIES_BYTES = 33L << 20;
 
     private Limits() {}

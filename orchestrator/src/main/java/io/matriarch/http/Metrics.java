@@ -41,7 +41,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.ToDoubleFunction;
 
-/** What Prometheus is told. Clusters and their journals are looked at when it asks, and not in between. */
+/** The Prometheus metrics. Clusters and their journals are read only during a scrape. */
 final class Metrics implements AutoCloseable {
 
     private static final String EXPOSITION = "text/plain; version=0.0.4; charset=utf-8";

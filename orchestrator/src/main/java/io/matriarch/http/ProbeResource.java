@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
-/** Whether the process lives, whether it can serve, and what can be asked of it. */
+/** The liveness and readiness probes, and the OpenAPI document. */
 final class ProbeResource {
 
     private final BooleanSupplier ready;

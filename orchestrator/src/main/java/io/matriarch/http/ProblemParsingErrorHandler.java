@@ -11,7 +11,7 @@ import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.wire.Shown;
 import java.util.List;
 
-/** What is so wrong that Akka HTTP does not make a request of it is answered with a problem too. */
+/** Answers a request that Akka HTTP cannot parse with a problem document, like any other error. */
 public final class ProblemParsingErrorHandler extends ParsingErrorHandler {
 
     /** Akka looks for this field, as if this were a Scala object. */

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
-/** Receives the bodies of requests, within the limit of each route and the {@link Limits} of all together. */
+/** Receives request bodies, within the limit of each route and the server's {@link Limits}. */
 final class RequestBodies {
 
     private static final Duration RECEIVE_WITHIN = Duration.ofSeconds(30);

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * From a request to its route, and from whatever happens there to an answer: every error is a problem, none has a stack. The caller, its
- * permission and the limits are checked before any of the body is kept.
+ * Dispatches a request to its route, and turns every failure into a problem document without a stack trace. The caller,
+ * its permission and the limits are checked before any of the body is buffered.
  */
 final class Router {
 
@@ -161,7 +161,7 @@ final class Router {
         return cause;
     }
 
-    /** Only a known caller may keep a connection. */
+    /** Only an authenticated caller may keep its connection open. */
     private static HttpResponse closing(HttpResponse response) {
         return response.addHeader(Connection.create("close"));
     }

@@ -4,7 +4,10 @@ import io.matriarch.protocol.access.Caller;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The metrics that a token for some clusters only may see: the series with the label {@code cls} of one of them. */
+/**
+ * Filters the metrics for a token that is limited to some clusters: it sees the series whose label {@code cls} names
+ * one of them.
+ */
 final class ScopedMetrics {
 
     /** A quote inside a label's value is escaped, so no value can match. */

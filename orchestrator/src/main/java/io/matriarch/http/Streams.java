@@ -70,7 +70,7 @@ final class Streams {
         return response.withEntity(HttpEntities.createChunked(entity.getContentType(), bytes));
     }
 
-    /** A download is aborted, because the client would take a regular end for the whole. */
+    /** A download is aborted, because the client would mistake a regular end for a complete file. */
     private void check(Login login, SharedKillSwitch end, boolean endless) {
         guard.recheck(login).exceptionally(failure -> {
             var why = Router.unwrapped(failure).getMessage();

@@ -20,14 +20,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * {@code pg_default_hba_rules} and {@code pg_hba_rules}, with the distribution's words for addresses and methods; and the same for the
- * pooler.
+ * Reads {@code pg_default_hba_rules}, {@code pg_hba_rules} and their PgBouncer counterparts, with Pigsty's aliases for
+ * addresses and methods.
  */
 final class AccessReader {
 
     private static final List<String> FIELDS = List.of("title", "role", "order", "rules", "user", "db", "addr", "auth");
 
-    /** Where a rule comes that says nothing about it. */
+    /** The order of a rule that declares none. */
     private static final long LAST = 1000;
 
     /** The networks that {@code intra} stands for. */
@@ -63,7 +63,10 @@ final class AccessReader {
         return read("pg_default_hba_rules", "pg_hba_rules", false);
     }
 
-    /** A line that would not hold as it is written is an error. The socket is open only to the agent, so lines for it are left out. */
+    /**
+     * A line that PgBouncer cannot enforce is an error. Only the agent can use PgBouncer's socket, so local lines are
+     * omitted.
+     */
     AccessSpec ofPooler() {
         var all = read("pgb_default_hba_rules", "pgb_hba_rules", true);
         all.rules().stream()
@@ -116,7 +119,7 @@ final class AccessReader {
                 Stream.concat(rules.stream(), Stream.of(everybodyInside())).toList(), true);
     }
 
-    /** What is let in where no defaults are declared, from the networks that are. */
+    /** Without declared default rules, password logins are allowed from the declared intranet. */
     private AccessRule everybodyInside() {
         var lines = intranet().stream()
                 .map(network -> new Line("host", "all", "all", Optional.of(network), passwordMethod("all")))
@@ -160,7 +163,7 @@ final class AccessReader {
         return scope.map(where -> new Ordered(order, new AccessRule(title, where, lines)));
     }
 
-    /** Absent where the rule holds nowhere. */
+    /** Empty if the rule applies to no instance. */
     private Optional<Scope> scope(Value at) {
         var rule = "role must be common, primary, replica, offline or delayed";
         return reader.text(at, rule).flatMap(word -> switch (word) {
@@ -191,7 +194,10 @@ final class AccessReader {
         return lines;
     }
 
-    /** PostgreSQL looks a name up at each login, which replication must not wait for. PgBouncer knows no names. */
+    /**
+     * PostgreSQL resolves a host name at each login, which would delay replication, and PgBouncer supports no names. So
+     * these names are resolved here.
+     */
     private List<Line> resolved(Value at, Line line, boolean ofPooler) {
         var name = line.address().filter(AccessLine::isHostName);
         if (name.isEmpty()) {

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 /** Checks the keys by which a cluster keeps parts of another installation, and collects the members' names. */
 final class AdoptedSettings {
 
-    /** Each first one has no effect without the second. */
+    /** Pairs of settings in which the first has no effect without the second. */
     private static final List<List<NamedSetting<?>>> DEPENDENT = List.of(
             List.of(NamedSetting.ETCD_USER, NamedSetting.ETCD_EXTERNAL),
             List.of(NamedSetting.REST_KEYFILE, NamedSetting.REST_CERTFILE),

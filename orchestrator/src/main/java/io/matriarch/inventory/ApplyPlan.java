@@ -43,8 +43,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What applying an inventory to the clusters that are there comes to, in the order in which it is done: cluster by cluster,
- * and in each settings before instances.
+ * The steps that apply an inventory to the existing clusters, in order: cluster by cluster, and settings before
+ * instances.
  */
 public record ApplyPlan(List<PlanStep> steps) {
 
@@ -52,13 +52,12 @@ public record ApplyPlan(List<PlanStep> steps) {
         steps = List.copyOf(steps);
     }
 
-    /** What came of planning. */
+    /** The result of planning. */
     public sealed interface Outcome {
 
-        /** This is what would be done. */
         record Planned(ApplyPlan plan) implements Outcome {}
 
-        /** The file contradicts what is there; nothing is done at all. */
+        /** The inventory contradicts an existing cluster, so nothing is applied. */
         record Contradicted(List<InventoryError> errors) implements Outcome {
             public Contradicted {
                 errors = List.copyOf(errors);
@@ -67,10 +66,10 @@ public record ApplyPlan(List<PlanStep> steps) {
     }
 
     /**
-     * Plans.
+     * Compares the inventory with the existing clusters.
      *
      * @param current every cluster that was ever registered, whatever its lifecycle
-     * @param running what the servers that run make of the parameters that were declared last
+     * @param running what each running server reports about the parameters that were last applied
      */
     public static Outcome of(
             Inventory inventory,
@@ -165,7 +164,7 @@ public record ApplyPlan(List<PlanStep> steps) {
         return steps;
     }
 
-    /** The settings that will be on each instance that is there. */
+    /** The settings of each existing instance after the apply. */
     private static SortedMap<InstanceId, ClusterSettings> next(
             ClusterState state, ClusterSpec declared, ClusterSettings settings) {
         var next = new TreeMap<InstanceId, ClusterSettings>();
@@ -175,7 +174,7 @@ public record ApplyPlan(List<PlanStep> steps) {
         return next;
     }
 
-    /** What could not be made by an earlier declaration says nothing of this one. */
+    /** Shortfalls of an earlier declaration are ignored, because they say nothing about this one. */
     private static List<String> drifts(ParameterReport running, ClusterSettings declared) {
         var contents = running.contents().filter(report -> report.isOf(declared)).stream()
                 .flatMap(report -> report.shortfalls().stream())
@@ -183,7 +182,9 @@ public record ApplyPlan(List<PlanStep> steps) {
         return Stream.concat(running.sentences().stream(), contents).toList();
     }
 
-    /** What is read at the start only, by what is declared otherwise now and by what has waited for that since before. */
+    /**
+     * The restart for parameters that are read only at server start: those that change now, and those already pending.
+     */
     private static Optional<PlanStep> restart(
             ClusterState state, SortedMap<InstanceId, ClusterSettings> next, Map<InstanceId, ParameterReport> running) {
         if (state.leader().isEmpty()) {
@@ -220,7 +221,7 @@ public record ApplyPlan(List<PlanStep> steps) {
                         certain));
     }
 
-    /** What no change of settings can bring about. */
+    /** Collects the declarations that cannot be applied to an existing cluster. */
     private record Contradictions(String file, List<InventoryError> errors) {
 
         void check(
@@ -279,7 +280,7 @@ public record ApplyPlan(List<PlanStep> steps) {
             }
         }
 
-        /** The roles come with the copy. */
+        /** A standby cluster gets its roles from its upstream. */
         void checkReplicator(ClusterSpec copy, ClusterState copied) {
             var present = copied.settings().inside().replicationRole();
             var declared = copy.settings().inside().replicationRole();

@@ -38,7 +38,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** PostgreSQL hosts to clusters: what each of them is, and what all of one cluster have to agree on. */
+/** Groups PostgreSQL hosts into clusters, and checks the settings on which a cluster's hosts must agree. */
 final class ClusterReader {
 
     private static final int MOST_INSTANCES = 1_000;
@@ -58,7 +58,7 @@ final class ClusterReader {
         own = new OwnSettingsReader(settings, reader.findings());
     }
 
-    /** The clusters; only to be used when the findings have no errors. */
+    /** The result is valid only if the findings have no errors. */
     SortedMap<ClusterName, DeclaredCluster> read(List<HostVariables> hosts, GroupGraph graph) {
         var members = new TreeMap<String, List<Identity>>();
         var addresses = new TreeMap<String, Value>();
@@ -85,7 +85,7 @@ final class ClusterReader {
                         .filter(declared -> !declared.reaches(address))
                         .ifPresent(_ -> refuseToBeAlone(host, address));
             });
-            // Also of a cluster whose name is wrong: that may not be all that is.
+            // Also collected under an invalid cluster name, so that the cluster's other errors are reported too.
             identity.cluster()
                     .map(ClusterName::value)
                     .or(() -> host.get("pg_cluster").map(Findings::shown))
@@ -229,7 +229,7 @@ final class ClusterReader {
                                         .formatted(
                                                 name,
                                                 primaries.getFirst().host().host())));
-        // When a role could not be read, it may be the one that is missed here.
+        // A host with an invalid role may be the missing primary.
         if (primaries.isEmpty()
                 && members.stream().allMatch(member -> member.role().isPresent())) {
             var first = members.getFirst().host();

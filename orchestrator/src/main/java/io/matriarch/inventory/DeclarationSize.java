@@ -15,7 +15,7 @@ final class DeclarationSize {
 
     private DeclarationSize() {}
 
-    /** The rule that it breaks. */
+    /** The limit that the declaration exceeds, as an error message. */
     static Optional<String> excess(DeclaredCluster declared) {
         var spec = declared.spec();
         var settings = bytes(spec.settings());

@@ -17,14 +17,13 @@ import java.util.TreeMap;
 /**
  * A cluster as the file declares it.
  *
- * @param spec what is acted on; the revisions of secrets are 1 where one is declared, since only who keeps the secrets can
- *     count changes
+ * @param spec the specification; a declared secret has revision 1, because only the secret store can count changes
  * @param passwords of the declared roles that have one
- * @param ownPasswords of the roles {@code postgres} and {@code replicator}, where they are declared: what the cluster is built with, or what
- *     a server elsewhere has that a standby cluster copies
- * @param backupSecrets what opens the repository of backups
- * @param baselines SQL that databases begin with
- * @param variables everything that holds for each instance after inheritance, also what nobody acts on yet
+ * @param ownPasswords the declared passwords of {@code postgres} and {@code replicator}, for a new cluster or an
+ *     external upstream, and the credentials of an external etcd
+ * @param backupSecrets the keys and passphrases of the backup repositories
+ * @param baselines the SQL that runs when a database is created
+ * @param variables each instance's variables after inheritance, including ignored ones
  * @param restPassword for write requests to the agents' REST port
  */
 @Withers

@@ -7,7 +7,7 @@ import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.SortedMap;
 
-/** A cluster's settings as one of its hosts has them, with the clear text of its roles' passwords, of its backups' secrets and of what its databases begin with. */
+/** A cluster's settings as read from one host, with the plain text of its passwords, backup secrets and baselines. */
 record DeclaredSettings(
         ClusterSettings settings,
         SortedMap<RoleName, Secret> passwords,

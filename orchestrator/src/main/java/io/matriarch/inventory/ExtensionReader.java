@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Extensions that hosts have ready ({@code pg_extensions}). There they are called by their own names, by those of packages, or by those of
- * whole groups of packages, which only the distribution knows.
+ * Reads {@code pg_extensions}. An item is an extension name, a package name, or a package group, which only Pigsty can
+ * resolve.
  */
 final class ExtensionReader {
 

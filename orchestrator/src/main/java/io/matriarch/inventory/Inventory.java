@@ -11,11 +11,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A whole inventory, checked.
+ * A validated inventory.
  *
- * @param file the name its text came under
- * @param etcdEndpoints {@code http://ip:port} of each host in the group {@code etcd}, in the order of the file; {@code #name} follows for a host name
- * @param notices what people should hear of
+ * @param file the file name for messages
+ * @param etcdEndpoints {@code http://ip:port} of each host in the group {@code etcd}, in the order of the file; {@code
+ *     #name} follows for a host name
+ * @param notices remarks that are not errors
  */
 public record Inventory(
         String file,
@@ -34,7 +35,7 @@ public record Inventory(
         return Optional.ofNullable(clusters.get(name));
     }
 
-    /** With the defaults that depend on whether a cluster is among {@code current}. */
+    /** Applies the defaults that depend on whether a cluster is among {@code current}. */
     public Inventory withDefaults(Map<ClusterName, ClusterState> current) {
         return PoolNotices.added(
                 TlsDefaults.decided(UnsaidBackups.decided(SitePairs.inForce(this, current), current), current),

@@ -1,14 +1,14 @@
 package io.matriarch.inventory;
 
 /**
- * One reason why an inventory is refused.
+ * One error in an inventory.
  *
- * @param file the name the text came under
- * @param path the names down to the place, such as {@code all.children.pg-test.hosts.10.10.10.11.pg_seq}; empty when the
- *     text could not be followed that far
- * @param line from 1; 0 when no single line is at fault
- * @param value what stands there, shortened, and starred out where it may be a secret; empty when nothing does
- * @param rule what should stand there
+ * @param file the file name
+ * @param path the keys that lead to the value, such as {@code all.children.pg-test.hosts.10.10.10.11.pg_seq}; empty if
+ *     unknown
+ * @param line 1-based; 0 if no single line is at fault
+ * @param value the invalid value, shortened, and masked if it may be a secret; empty if there is none
+ * @param rule what is expected instead
  */
 public record InventoryError(String file, String path, int line, String value, String rule) {
 

@@ -3,11 +3,11 @@ package io.matriarch.inventory;
 import java.util.Optional;
 
 /**
- * Something that was read and kept and that people should hear of, although nothing is wrong with it.
+ * A remark on an inventory that is not an error.
  *
- * @param path where it stands first
- * @param line from 1; 0 when unknown
- * @param sentence for people; never quotes values that may be secrets
+ * @param path the first occurrence
+ * @param line 1-based; 0 if unknown
+ * @param sentence the message; it never quotes a value that may be a secret
  * @param suggestion the known key that an unknown one resembles
  */
 public record InventoryNotice(Kind kind, String path, int line, String sentence, Optional<String> suggestion) {
@@ -17,15 +17,15 @@ public record InventoryNotice(Kind kind, String path, int line, String sentence,
         this(kind, path, line, sentence, Optional.empty());
     }
 
-    /** Why it is mentioned. */
+    /** The reason for a notice. */
     public enum Kind {
-        /** The key is known; Matriarch does not act on it yet. */
+        /** The key is known, but not supported. */
         NOT_ACTED_ON_YET,
-        /** The key configures another part of the distribution, or Ansible. */
+        /** The key configures another module of Pigsty, or Ansible. */
         OF_ANOTHER_MODULE,
-        /** Nobody knows the key. */
+        /** The key is unknown. */
         UNKNOWN,
-        /** The value was taken in another sense than it was written in, or another value was preferred. */
+        /** The value was reinterpreted or overridden. */
         ADJUSTED
     }
 }

@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Text to {@link Inventory}, or to every reason why not. */
+/** Parses text into an {@link Inventory}, or reports all of its errors. */
 public final class InventoryParser {
 
     private static final String ETCD = "etcd";
@@ -40,19 +40,19 @@ public final class InventoryParser {
     /**
      * Reads an inventory.
      *
-     * @param file the name under which errors speak of it
-     * @param files that it names and that came along with it, by those names
+     * @param file the file name for messages
+     * @param files the contents of the files that the inventory refers to, by name
      */
     public static InventoryReading parse(String file, String text, Map<String, String> files) {
         return parse(file, text, files, SecretSource.of(new TreeMap<>()));
     }
 
-    /** The same for an inventory that may refer to secrets. */
+    /** For an inventory that may refer to secrets. */
     public static InventoryReading parse(String file, String text, Map<String, String> files, SecretSource secrets) {
         return parse(file, text, files, secrets, HostLookup.NONE);
     }
 
-    /** The same for one that may have host names. Blocks while they are resolved. */
+    /** For an inventory that may have host names. Blocks while they are resolved. */
     public static InventoryReading parse(
             String file, String text, Map<String, String> files, SecretSource secrets, HostLookup lookup) {
         return switch (YamlReader.read(text)) {

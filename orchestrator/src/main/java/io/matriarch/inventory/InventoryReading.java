@@ -2,13 +2,13 @@ package io.matriarch.inventory;
 
 import java.util.List;
 
-/** What came of reading an inventory: all of it, or none. */
+/** The result of parsing an inventory: either all of it, or its errors. */
 public sealed interface InventoryReading {
 
-    /** It holds together. */
+    /** A valid inventory. */
     record Accepted(Inventory inventory) implements InventoryReading {}
 
-    /** It does not, for all of these reasons, in the order of the file. */
+    /** All errors, in the order of the file. */
     record Refused(List<InventoryError> errors) implements InventoryReading {
         public Refused {
             errors = List.copyOf(errors);

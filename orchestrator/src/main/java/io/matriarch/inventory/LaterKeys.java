@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Variables that nobody acts on yet and whose type is certain: a wrong one is refused today rather than on the day when it
- * begins to matter.
+ * Checks the types of unsupported keys, so that an inventory does not become invalid when a release starts to support
+ * them.
  */
 final class LaterKeys {
 

@@ -8,7 +8,7 @@ import io.matriarch.protocol.spec.PoolerSpec;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Who opens which port on each node of a cluster. Of two that want the same one the second never starts. */
+/** Finds port conflicts on a cluster's hosts. Of two programs with the same port, the second would never start. */
 final class OpenPorts {
 
     private final TypedReader reader;
@@ -16,9 +16,9 @@ final class OpenPorts {
     private final TreeMap<Integer, Owner> owners = new TreeMap<>();
 
     /**
-     * Who opens a port.
+     * The program that listens on a port.
      *
-     * @param key the variable that says which
+     * @param key the inventory key that sets the port
      */
     private record Owner(String name, String key) {
 
@@ -32,7 +32,7 @@ final class OpenPorts {
         this.host = host;
     }
 
-    /** Finds fault with every port that has two owners; that two services have one is said where they are read. */
+    /** Reports every port that two programs use. {@link ServiceReader} reports conflicts between two services. */
     static void refuseShared(TypedReader reader, HostVariables host, int postgres, int rest, Periphery around) {
         var ports = new OpenPorts(reader, host);
         ports.add(postgres, Owner.of("pg_port"));

@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Passwords of the roles without which there is no cluster: of the superuser, and of the one as whom members stream. Where none is declared
- * they are generated.
+ * Reads the passwords of the superuser and the replication role, and the credentials of an external etcd. An undeclared
+ * password is generated later.
  */
 final class OwnPasswords {
 
@@ -20,7 +20,7 @@ final class OwnPasswords {
     private static final String OF_REPLICATION = "pg_replication_password";
     static final List<String> KEYS = List.of(OF_SUPERUSER, OF_REPLICATION);
 
-    /** What its password is kept under, whatever the role is called. */
+    /** The name of the secret, whatever the role is called. */
     private static final String REPLICATOR = "replicator";
 
     private static final String RULE =
@@ -32,7 +32,7 @@ final class OwnPasswords {
         this.reader = reader;
     }
 
-    /** The declared ones, by the names of the roles. */
+    /** The declared secrets, by name. */
     SortedMap<String, Secret> of(HostVariables primary) {
         var passwords = new TreeMap<String, Secret>();
         read(primary, OF_SUPERUSER).ifPresent(password -> passwords.put("postgres", password));

@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What stands beside a host and is that instance's alone: parameters of PostgreSQL and rules of access. As everywhere in an inventory a
- * host's value takes the place of its group's, and is not added to it.
+ * Reads the PostgreSQL parameters and access rules of a single instance. As everywhere in an inventory, a host's value
+ * replaces its group's and is not merged with it.
  */
 final class OwnSettingsReader {
 
-    /** Of which an instance may have its own. */
+    /** The keys that an instance may override. */
     private static final List<String> KEYS = InventoryKeys.names(InventoryKey.Scope.CLUSTER_OR_HOST);
 
     private final SettingsReader settings;
@@ -28,8 +28,8 @@ final class OwnSettingsReader {
     }
 
     /**
-     * The settings of a whole cluster: those of its declared primary, without what is that one's alone. Of what all have to share there is
-     * no other than the primary's.
+     * The cluster's settings: those of its declared primary without that host's overrides. Parameters that must be
+     * equal on all members are taken from the primary.
      */
     ClusterSettings ofCluster(HostVariables primary) {
         var shared = settings.read(primary.asInherited(KEYS)).settings();
@@ -42,7 +42,7 @@ final class OwnSettingsReader {
         return shared.withParameters(parameters);
     }
 
-    /** What {@code member} has in place of what is in {@code cluster}; empty where it has nothing. */
+    /** The settings in which {@code member} differs from {@code cluster}; empty if there are none. */
     Optional<OwnSettings> of(HostVariables member, ClusterSettings cluster) {
         var declared = settings.read(member).settings();
         declared.parameters().forEach((name, value) -> {

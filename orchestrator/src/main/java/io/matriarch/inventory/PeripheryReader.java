@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What a cluster has around PostgreSQL. */
+/** Reads a cluster's sidecar settings: services, HAProxy, PgBouncer, exporters, logs, DNS and the virtual IP. */
 final class PeripheryReader {
 
     private static final Pattern ENDPOINT =
@@ -37,10 +37,10 @@ final class PeripheryReader {
     }
 
     /**
-     * Reads all but the backups, which have secrets.
+     * Omits the backups, which have secrets.
      *
-     * @param users those who may use the pooler, if there is one
-     * @param databases those behind it
+     * @param users the roles that may use PgBouncer
+     * @param databases the databases that PgBouncer serves
      */
     Periphery read(HostVariables host, int postgresPort, List<PooledUser> users, List<PooledDatabase> databases) {
         var pooler = pooler(host, users, databases);
@@ -115,7 +115,7 @@ final class PeripheryReader {
                 .map(url -> new LogsSpec(url.replaceFirst("(/loki/api/v1/push)?/?$", ""), port));
     }
 
-    /** Without a name and a password too: everybody may read settings. */
+    /** Refuses a user or password in the URL, because every viewer can read the settings. */
     private static boolean isEndpoint(String text) {
         var url = ENDPOINT.matcher(text);
         return url.matches() && (url.group(1) == null || Integer.parseInt(url.group(1)) <= LAST_PORT);
@@ -128,12 +128,12 @@ final class PeripheryReader {
                 logsPort(host));
     }
 
-    /** Absent when it is the usual, as in clusters that were declared before it was open without a Loki. */
+    /** Empty for the default port, so that the settings equal those that were recorded without it. */
     private Optional<Integer> logsPort(HostVariables host) {
         return host.get("promtail_port").flatMap(reader::port).filter(port -> port != MetricsSpec.DEFAULT_LOGS_PORT);
     }
 
-    /** Its port; empty where it is not wanted. */
+    /** The exporter's port; empty if it is disabled. */
     private Optional<Integer> exporter(HostVariables host, String name, int usualPort) {
         var port = host.get(name + "_port").flatMap(reader::port).orElse(usualPort);
         var enabled = host.get(name + "_enabled").flatMap(reader::bool).orElse(true);
@@ -147,7 +147,7 @@ final class PeripheryReader {
         return Optional.of(new BalancerSpec(InventoryKeys.HAPROXY_PORT.of(host, reader)));
     }
 
-    /** Absent when it is the usual, as in clusters that were declared before anybody could say anything else. */
+    /** Empty for the defaults, so that the settings equal those that were recorded without these keys. */
     private Optional<DnsSpec> dns(HostVariables host, boolean hasVirtualAddress) {
         var rule = "pg_dns_suffix must be a domain, such as .db.example.org";
         var suffix = host.get("pg_dns_suffix")
@@ -232,7 +232,7 @@ final class PeripheryReader {
         });
     }
 
-    /** {@code auto}, as newer versions of the distribution have it, is what we do without a name. */
+    /** Pigsty's {@code auto} means the same as no interface name. */
     private Optional<String> networkInterface(Value at) {
         var rule = "pg_vip_interface must be a network interface name, such as eth0, or auto";
         return reader.text(at, rule)

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** One thing that applying an inventory does, or leaves alone, to one cluster. */
+/** One step in the plan of an {@code apply}, for one cluster. */
 public sealed interface PlanStep {
 
     ClusterName cluster();
 
-    /** Whether anything is changed by it. */
+    /** Whether the step changes anything. */
     default boolean changes() {
         return switch (this) {
             case RegisterCluster s -> true;
@@ -36,7 +36,7 @@ public sealed interface PlanStep {
         };
     }
 
-    /** The step for people. */
+    /** The step as the plan prints it. */
     default String sentence() {
         return switch (this) {
             case RegisterCluster s ->
@@ -82,7 +82,7 @@ public sealed interface PlanStep {
         };
     }
 
-    /** Role and tags for people: {@code replica (weight 50, nofailover)}. */
+    /** Role and tags for display: {@code replica (weight 50, nofailover)}. */
     static String use(InstanceSpec instance) {
         var words = new ArrayList<String>();
         instance.tags().ifPresent(tags -> {
@@ -107,7 +107,7 @@ public sealed interface PlanStep {
         return role.name().toLowerCase(Locale.ROOT);
     }
 
-    /** A cluster that is not there yet is registered with all its instances, and built. */
+    /** Registers and creates a new cluster with all its instances. */
     record RegisterCluster(ClusterSpec spec) implements PlanStep {
         @Override
         public ClusterName cluster() {
@@ -115,7 +115,6 @@ public sealed interface PlanStep {
         }
     }
 
-    /** One more instance. */
     record AddInstance(InstanceSpec instance) implements PlanStep {
         @Override
         public ClusterName cluster() {
@@ -123,7 +122,7 @@ public sealed interface PlanStep {
         }
     }
 
-    /** Settings become what the file says. Whether a password is another one only who keeps them can tell. */
+    /** Changes cluster settings. Changed passwords are not included: only the secret store can detect them. */
     record ChangeSettings(ClusterName cluster, List<SettingDifference> differences) implements PlanStep {
         public ChangeSettings {
             differences = List.copyOf(differences);
@@ -133,17 +132,17 @@ public sealed interface PlanStep {
     /** An existing cluster gets a default that it did not have. */
     record TakeDefault(ClusterName cluster, String what) implements PlanStep {}
 
-    /** What the file declares to be absent goes, if it is there. */
+    /** Drops a role or database that is declared absent, if it exists. */
     record Drop(ClusterName cluster, Farewell farewell) implements PlanStep {}
 
-    /** A standby cluster is one no more. */
+    /** Promotes a standby cluster. */
     record Promote(ClusterName cluster, UpstreamSpec from) implements PlanStep {}
 
     /**
-     * Parameters that PostgreSQL reads only when it starts.
+     * A rolling restart for parameters that PostgreSQL reads only at server start.
      *
-     * @param instances those whose parameters they are, the leader last
-     * @param certain whether it is known that these are
+     * @param instances the affected instances, the primary last
+     * @param certain false if the parameters belong to extensions and may need no restart
      */
     record Restart(ClusterName cluster, List<InstanceId> instances, List<String> parameters, boolean certain)
             implements PlanStep {
@@ -153,7 +152,7 @@ public sealed interface PlanStep {
         }
     }
 
-    /** A server that runs is not as the cluster was declared before. */
+    /** A running server differs from the last applied declaration. */
     record Drift(InstanceId instance, String what) implements PlanStep {
         @Override
         public ClusterName cluster() {
@@ -161,7 +160,7 @@ public sealed interface PlanStep {
         }
     }
 
-    /** An instance that runs gets another role, or other tags. */
+    /** Changes the role or the tags of an instance. */
     record ChangeInstance(InstanceSpec present, InstanceSpec next) implements PlanStep {
         @Override
         public ClusterName cluster() {
@@ -169,7 +168,7 @@ public sealed interface PlanStep {
         }
     }
 
-    /** An instance that runs gets other settings, and the rest of its cluster does not. */
+    /** Changes the settings of one instance only. */
     record ChangeOwnSettings(InstanceId instance, List<SettingDifference> differences) implements PlanStep {
         public ChangeOwnSettings {
             differences = List.copyOf(differences);
@@ -181,7 +180,7 @@ public sealed interface PlanStep {
         }
     }
 
-    /** The file lacks an instance of the cluster; nothing is done about it. */
+    /** An instance is missing from the inventory, and is kept. */
     record KeepUndeclared(InstanceId instance) implements PlanStep {
         @Override
         public ClusterName cluster() {

@@ -7,7 +7,7 @@ import io.matriarch.protocol.spec.Interior;
 import io.matriarch.protocol.spec.PoolerSpec;
 import java.util.List;
 
-/** As whom the members of a cluster stream from each other, and who copies it. */
+/** Reads {@code pg_replication_username}, the role with which members stream and clone. */
 final class ReplicationRole {
 
     static final String KEY = "pg_replication_username";
@@ -18,7 +18,7 @@ final class ReplicationRole {
 
     private ReplicationRole() {}
 
-    /** The declared one, or the usual one. */
+    /** The declared role, or the default. */
     static RoleName read(HostVariables host, TypedReader reader) {
         return host.get(KEY)
                 .filter(value -> !TypedReader.isNull(value))

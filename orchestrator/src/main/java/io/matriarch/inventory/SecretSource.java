@@ -3,7 +3,7 @@ package io.matriarch.inventory;
 import io.matriarch.protocol.agent.Secret;
 import java.util.Map;
 
-/** Resolves an inventory's {@link SecretReference}s. It is asked only for those of keys that are acted on. */
+/** Resolves an inventory's {@link SecretReference}s. It is called only for supported keys. */
 @FunctionalInterface
 public interface SecretSource {
 

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code pg_default_services} and {@code pg_services}: the four that every cluster has, and those of its own. */
+/** Reads {@code pg_default_services} and {@code pg_services}. */
 final class ServiceReader {
 
     private static final List<String> ACTED_ON = List.of(
@@ -30,11 +30,11 @@ final class ServiceReader {
     private final Destinations destinations;
 
     /**
-     * Where services lead.
+     * The ports that services can route to.
      *
      * @param postgres PostgreSQL's port
-     * @param pooler the pooler's; absent when there is none, and PostgreSQL takes its place
-     * @param usual what {@code default} means
+     * @param pooler PgBouncer's port; if absent, PostgreSQL's is used
+     * @param usual the port for {@code dest: default}
      */
     record Destinations(int postgres, Optional<Integer> pooler, int usual) {}
 
@@ -43,7 +43,7 @@ final class ServiceReader {
         this.destinations = destinations;
     }
 
-    /** The four of the documents. */
+    /** The four standard services. */
     static List<ServiceSpec> defaults(Destinations destinations) {
         return List.of(
                 service("primary", 5433, destinations.usual(), "/primary", ServiceSpec.ALL, Optional.empty()),
@@ -79,7 +79,7 @@ final class ServiceReader {
                 Optional.empty());
     }
 
-    /** All services of a cluster; one of its own replaces a default one of the same name. */
+    /** All services of a cluster. A service in {@code pg_services} replaces a default one of the same name. */
     List<ServiceSpec> read(Optional<Value> defaults, Optional<Value> own) {
         var services = new LinkedHashMap<String, ServiceSpec>();
         var common = defaults.map(value -> list(value, "pg_default_services")).orElseGet(() -> defaults(destinations));
@@ -159,7 +159,7 @@ final class ServiceReader {
                 .toList();
     }
 
-    /** {@code *} stands for the node's own address: its port may not be taken on others that share the machine. */
+    /** {@code *} means the host's own address, because several instances on one machine may use the same port. */
     private Optional<String> address(Value at) {
         var text = reader.text(at, "ip must be an IP address or *");
         return text.filter("*"::equals).isPresent()
@@ -188,7 +188,7 @@ final class ServiceReader {
                 .or(() -> reader.refuse(at, BALANCE_RULE));
     }
 
-    /** They stand in a line of HAProxy's configuration, which HAProxy itself judges. */
+    /** The options go into one line of HAProxy's configuration, and HAProxy validates them. */
     private Optional<String> options(Value at) {
         var rule = "options must be HAProxy server options on one line";
         return reader.text(at, rule)

@@ -28,15 +28,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One setting that the file and the cluster do not agree on.
+ * A setting in which the inventory differs from the cluster.
  *
- * @param field the inventory's name for it, such as {@code pg_rto}, {@code pg_parameters.work_mem}, {@code pg_users.app}
- * @param present as it is, for people; empty when it is not there
- * @param declared as it shall be, for people; empty when it shall not be there
+ * @param field the inventory's name for it, such as {@code pg_rto}, {@code pg_parameters.work_mem}, {@code
+ *     pg_users.app}
+ * @param present the current value, for display; empty if it is not set
+ * @param declared the declared value, for display; empty if it is not declared
  */
 public record SettingDifference(String field, String present, String declared) {
 
-    /** The difference for people. */
     public String sentence() {
         if (present.isEmpty()) {
             return "%s (new)".formatted(field);
@@ -47,12 +47,11 @@ public record SettingDifference(String field, String present, String declared) {
         return present.equals(declared) ? field : "%s (%s to %s)".formatted(field, present, declared);
     }
 
-    /** Some of them for people. */
     static String list(List<SettingDifference> differences) {
         return differences.stream().map(SettingDifference::sentence).collect(Collectors.joining(", "));
     }
 
-    /** Everything in which the settings differ, apart from how often a password was changed. */
+    /** All differences except password revisions. */
     static List<SettingDifference> between(ClusterSettings present, ClusterSettings declared) {
         var differences = new ArrayList<SettingDifference>();
         for (var key : InventoryKeys.all()) {
@@ -165,7 +164,7 @@ public record SettingDifference(String field, String present, String declared) {
         }
     }
 
-    /** Its options, and the names of its secrets. */
+    /** The repository's options, and the names of its secrets. */
     private static SortedMap<String, String> repository(BackupSpec backups, int number) {
         var options = BackrestOptions.repository(backups, number);
         backups.options().secretRevisions().keySet().stream()
@@ -228,7 +227,7 @@ public record SettingDifference(String field, String present, String declared) {
         Stream.concat(present.stream(), declared.stream())
                 .map(name)
                 .distinct()
-                // Of one that is new or gone, this goes without saying.
+                // Skips a role or database that is already listed as changed.
                 .filter(each -> into.stream().noneMatch(known -> known.field().equals(list + each)))
                 .forEach(each -> compare(
                         list + each + ".pgbouncer",

@@ -35,10 +35,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A host's variables to the settings of its cluster. */
+/** Reads a cluster's settings from the variables of one host. */
 final class SettingsReader {
 
-    /** On which databases depend. */
+    /** The keys that databases are read from. */
     private static final List<String> OF_DATABASES = Stream.concat(
                     Stream.of(
                             "pg_databases",
@@ -61,7 +61,7 @@ final class SettingsReader {
     private final List<String> infra;
     private final ParameterReader parameterReader;
 
-    // What thousands of hosts inherit from one place is read once, even where something else differs from host to host.
+    // Caches, so that values that thousands of hosts inherit are read once, even if other values differ between hosts.
     private final Map<List<Optional<Value>>, DeclaredSettings> known = new LinkedHashMap<>();
     private final Map<List<Optional<Value>>, DeclaredSettings> knownUnnamed = new LinkedHashMap<>();
     private final Map<List<Optional<Value>>, RoleReader.Roles> knownRoles = new LinkedHashMap<>();
@@ -76,7 +76,7 @@ final class SettingsReader {
         parameterReader = new ParameterReader(reader);
     }
 
-    /** The settings; where a value is wrong, which the findings say, the default stands in. */
+    /** An invalid value is reported to the findings and replaced by its default. */
     DeclaredSettings read(HostVariables host) {
         var values = KnownKeys.OF_CLUSTER.stream().map(host::get).toList();
         var before = known.get(values);
@@ -210,7 +210,7 @@ final class SettingsReader {
                 .orElse(List.of());
     }
 
-    /** {@code crit.yml} means: lose nothing. */
+    /** {@code crit.yml} implies quorum mode. */
     private long rpoBytes(HostVariables host, TuningSpec tuning) {
         long declared = InventoryKeys.RPO.of(host, reader);
         if (tuning.kind() != TuningSpec.Kind.CRIT) {
@@ -223,7 +223,7 @@ final class SettingsReader {
         return 0;
     }
 
-    /** {@code pg_parameters} and what has a variable of its own; where both name one parameter, pg_parameters is taken. */
+    /** Merges {@code pg_max_conn}, {@code pg_libs} and {@code pg_parameters}, which takes precedence. */
     private SortedMap<String, String> parameters(HostVariables host) {
         var parameters = new TreeMap<String, String>();
         host.get("pg_max_conn").flatMap(this::maxConnections).ifPresent(n -> parameters.put("max_connections", n));

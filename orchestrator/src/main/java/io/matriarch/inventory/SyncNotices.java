@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** Says where a setting of synchronous replication does not have the effect that it asks for. */
+/** Adds a notice for each setting of synchronous replication that does not have its intended effect. */
 final class SyncNotices {
 
     private SyncNotices() {}

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Backups of clusters whose inventory says nothing of them. They are taken of a cluster that is built now. One that was built without stays
- * without, for an archive takes a restart of every server and room on their disks. People hear of either.
+ * Decides on backups where the inventory does not mention them. A new cluster gets them. An existing cluster without
+ * backups stays so, because archiving needs a restart of every server, and disk space. Both cases get a notice.
  */
 public final class UnsaidBackups {
 
@@ -25,11 +25,7 @@ public final class UnsaidBackups {
 
     private UnsaidBackups() {}
 
-    /**
-     * The inventory with what is decided for them.
-     *
-     * @param current every cluster that was ever registered, whatever its lifecycle
-     */
+    /** @param current every cluster that was ever registered, whatever its lifecycle */
     public static Inventory decided(Inventory inventory, Map<ClusterName, ClusterState> current) {
         var clusters = new TreeMap<>(inventory.clusters());
         var with = new ArrayList<ClusterName>();

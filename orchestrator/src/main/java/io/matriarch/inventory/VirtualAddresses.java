@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
-/** Which cluster has which virtual address. On two nodes at once an address leads nowhere in particular. */
+/** Checks that no virtual IP is also the address of a host, or the virtual IP of another cluster. */
 final class VirtualAddresses {
 
     private final Findings findings;
@@ -24,7 +24,6 @@ final class VirtualAddresses {
         this.nodes = nodes;
     }
 
-    /** Finds fault with one that a node or another cluster has. */
     void add(ClusterName cluster, HostVariables host, VirtualAddressSpec declared) {
         var at = host.get("pg_vip_address").orElse(host.where());
         var address = declared.address();

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Posts one event at a time to one endpoint, again and again until that answers with 2xx. No event is ever given up. */
+/** Posts events to one endpoint, one at a time, and retries each until the answer is 2xx. No event is dropped. */
 final class WebhookSender implements Subscriptions.Subscriber {
 
     static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -50,7 +50,7 @@ final class WebhookSender implements Subscriptions.Subscriber {
         return webhook;
     }
 
-    /** For how long the present event has not been accepted, from its first failure; zero if none is waiting. */
+    /** The time since the current event first failed; zero if none is failing. */
     Duration failingFor() {
         return failingSince
                 .map(since -> Duration.between(since, clock.instant()))
@@ -62,7 +62,7 @@ final class WebhookSender implements Subscriptions.Subscriber {
         // The narrator has to see every event, to name the task that a later one ends.
         var narrator = narrators.computeIfAbsent(item.cluster(), _ -> new EventNarrator());
         var sentence = narrator.sentence(item.entry().event());
-        // Who has chosen failovers is not paged for the steps of a site switch.
+        // A subscriber to failover events is not paged for the steps of a site switch.
         if (webhook.wants(item)
                 && (webhook.events().isEmpty()
                         || !narrator.isSiteTransition(item.entry().event()))) {

@@ -21,7 +21,10 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends all configured webhooks from one orchestrator, as a cluster singleton. The next one goes on from the stored offsets. */
+/**
+ * Sends all configured webhooks from one orchestrator, as a cluster singleton. Its successor continues from the stored
+ * offsets.
+ */
 public final class Webhooks implements MeterBinder, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Webhooks.class);
@@ -91,7 +94,7 @@ public final class Webhooks implements MeterBinder, AutoCloseable {
         }
     }
 
-    /** After the actor system. */
+    /** Call it after the actor system has terminated. */
     @Override
     public void close() {
         client.ifPresent(HttpClient::shutdownNow);

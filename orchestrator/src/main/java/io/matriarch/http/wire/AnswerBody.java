@@ -59,12 +59,11 @@ public record AnswerBody(
         this(operation, sequence, events, warning, Optional.empty());
     }
 
-    /** The same as the answer to a dry run. */
+    /** With what a dry run would destroy. */
     public AnswerBody destroying(List<DestructionBody> all) {
         return new AnswerBody(operation, sequence, events, warning, Optional.of(all), plans);
     }
 
-    /** The same with those plans. */
     public AnswerBody planning(Stream<Plan> all) {
         return new AnswerBody(operation, sequence, events, warning, destroys, PlanBody.all(all));
     }

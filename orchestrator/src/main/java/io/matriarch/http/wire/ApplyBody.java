@@ -67,7 +67,7 @@ public record ApplyBody(
                 .build();
     }
 
-    /** The sentences of what was changed by hand, and is or would be repaired. */
+    /** The sentences of the steps that repair manual changes. */
     public List<String> repairs() {
         return steps.stream()
                 .filter(step -> step.kind().equals(REPAIR))

@@ -40,7 +40,7 @@ public record BackupBody(
         @JsonProperty("wal_start") String walStart,
         @JsonProperty("wal_stop") String walStop) {
 
-    /** All that agents have seen, each once, oldest first. */
+    /** All backups that agents have reported, each once, oldest first. */
     public static List<BackupBody> all(ClusterView view) {
         var known = new TreeSet<String>();
         var all = new ArrayList<BackupBody>();
@@ -52,7 +52,9 @@ public record BackupBody(
         return List.copyOf(all);
     }
 
-    /** Of a bucket, which all share, the leader's word counts: it deletes what is too old, and others may not have looked since. */
+    /**
+     * For a shared bucket only the primary's report is used: it expires backups, and the other reports may be stale.
+     */
     private static Map<InstanceId, ArchiveReport> repositories(ClusterView view) {
         var state = view.state();
         var leader = state.leader()

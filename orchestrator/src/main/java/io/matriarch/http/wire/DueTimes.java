@@ -10,7 +10,7 @@ import java.util.Optional;
 /** The times of scheduled operations. One without an offset is refused, because client and server may be in different zones. */
 public final class DueTimes {
 
-    /** For the message about a text that is none. */
+    /** The rule, as shown in errors. */
     public static final String RULE =
             "expected a time with a UTC offset, such as 2027-01-31T02:00Z or 2027-01-31T02:00+01:00, or a delay such as +90min";
 

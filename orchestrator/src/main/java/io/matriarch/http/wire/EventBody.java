@@ -9,7 +9,7 @@ import io.matriarch.persistence.serialization.UnreadablePayloadException;
 import io.matriarch.protocol.event.ClusterEvent;
 import java.util.Optional;
 
-/** An event over the wire: {@code {"sequence":7,"type":"failover-started","at":"...",...}}. */
+/** An event as JSON: {@code {"sequence":7,"type":"failover-started","at":"...",...}}. */
 public final class EventBody {
 
     private static final String AT = "at";
@@ -25,14 +25,14 @@ public final class EventBody {
         return body.setAll(json);
     }
 
-    /** The same with the caller, if a command caused it. */
+    /** With the caller, if a command caused the event. */
     public static ObjectNode of(EventLog.Entry entry) {
         var body = of(entry.sequence(), entry.event());
         entry.attribution().ifPresent(by -> AttributedEvent.addTo(body, by));
         return body;
     }
 
-    /** The event in {@code body}; empty when this version does not know its type, or not in this shape. */
+    /** Empty if this version does not know the event's type or shape. */
     public static Optional<ClusterEvent> read(JsonNode body) {
         try {
             return Optional.of(EventJson.read(body));

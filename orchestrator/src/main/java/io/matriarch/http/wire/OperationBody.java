@@ -66,14 +66,14 @@ public record OperationBody(
                 handover.operation().value(), handover.kind().word(), Optional.empty(), handover.startedAt());
     }
 
-    /** Once it has ended, only while it waits for the operator. */
+    /** After the upgrade has ended, it is listed only while it waits for confirmation. */
     static Optional<OperationBody> of(MajorUpgrade upgrade) {
         var kind = upgrade.phase() == UpgradePhase.UNCONFIRMED ? "major-upgrade-unconfirmed" : "major-upgrade";
         return Optional.of(new OperationBody(upgrade.operation().value(), kind, Optional.empty(), upgrade.since()))
                 .filter(_ -> upgrade.phase() != UpgradePhase.CLOSING);
     }
 
-    /** Only one that was asked for as such, not that of changed parameters. */
+    /** Only a requested rolling restart is listed, not one for changed parameters. */
     static Optional<OperationBody> of(Rollout rollout) {
         return rollout.restart()
                 .map(plan -> plan.scope() == RestartScope.OUTDATED ? "minor-upgrade" : "rolling-restart")

@@ -126,7 +126,9 @@ public record RowBody(
                         && !covered.contains(row.cluster()));
     }
 
-    /** Whether nothing is left to be done for it: a leader runs, a replica streams and has caught up, or is late because it is to be. */
+    /**
+     * Whether it is a running primary, or a replica that streams, is delayed on purpose or recovers from the archive.
+     */
     @JsonIgnore
     public boolean isWell() {
         return switch (role) {

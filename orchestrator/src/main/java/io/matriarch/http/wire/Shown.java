@@ -1,13 +1,13 @@
 package io.matriarch.http.wire;
 
-/** What somebody sent, made fit to be shown again: short, and without control characters. */
+/** Makes a client's input safe to show in a message or log. */
 public final class Shown {
 
     private static final int LONGEST = 128;
 
     private Shown() {}
 
-    /** {@code value}, cut to 128 characters, with a question mark for each character that is none. */
+    /** Cuts {@code value} to 128 characters, and replaces control and undefined characters with a question mark. */
     public static String of(String value) {
         var line = value.codePoints()
                 .limit(LONGEST)

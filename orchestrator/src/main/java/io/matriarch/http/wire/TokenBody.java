@@ -45,14 +45,14 @@ public record TokenBody(
                 Optional.empty());
     }
 
-    /** The same with its text. */
+    /** With the token's secret text. */
     public TokenBody created(
             String text, @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<String> newWarning) {
         return new TokenBody(
                 name, role, clusters, state, created, createdBy, expires, revoked, Optional.of(text), newWarning);
     }
 
-    /** Without the text. */
+    /** Omits the secret text. */
     @Override
     public String toString() {
         return "token " + name;

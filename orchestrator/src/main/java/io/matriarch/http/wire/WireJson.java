@@ -15,12 +15,12 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.util.List;
 
-/** JSON as the API speaks it: times and durations in ISO 8601, what is absent is left out. */
+/** The API's JSON mappers: times and durations are ISO 8601, and absent values are omitted. */
 public final class WireJson {
 
     private WireJson() {}
 
-    /** For what people send: an unknown field, a wrong type, a field given twice, a second value are all errors. */
+    /** For requests: an unknown field, a wrong type, a duplicate field and a second value are errors. */
     public static JsonMapper strict() {
         return builder()
                 .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -38,7 +38,10 @@ public final class WireJson {
                 .build();
     }
 
-    /** For what a server of another version answers: unknown fields are passed over, a list that is absent is empty. */
+    /**
+     * For responses, which may come from another version: unknown fields are ignored, and an absent list is empty. The
+     * mapper is shared, so do not reconfigure it.
+     */
     public static JsonMapper lenient() {
         return builder()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

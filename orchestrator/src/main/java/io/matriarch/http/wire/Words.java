@@ -2,7 +2,7 @@ package io.matriarch.http.wire;
 
 import java.util.Locale;
 
-/** Our names as they are spelt outside. */
+/** Spells enum constants for the API. */
 final class Words {
 
     private Words() {}

@@ -14,8 +14,9 @@ import java.util.function.Function;
  * Where the host names of an inventory get their addresses.
  *
  * @param resolver returns the addresses of each name within a deadline; a name may be missing
- * @param current the clusters whose recorded names count where the resolver has no answer, and whose members count for the defaults
- * @param purpose what becomes of any other cluster of the inventory
+ * @param current the existing clusters: their recorded names are used if the resolver has no answer, and their members
+ *     affect the defaults
+ * @param purpose what happens to the inventory's clusters that are not in {@code current}
  */
 public record HostLookup(
         Function<Collection<String>, Map<String, List<String>>> resolver, List<ClusterState> current, Purpose purpose) {
@@ -53,7 +54,7 @@ public record HostLookup(
         return new HostLookup(resolver, current, Purpose.ADOPT);
     }
 
-    /** What is recorded of that cluster. */
+    /** The recorded state of that cluster. */
     public ClusterState stateOf(ClusterName name) {
         return current.stream()
                 .filter(state -> state.name().equals(name))
@@ -65,7 +66,7 @@ public record HostLookup(
         return purpose == Purpose.CREATE;
     }
 
-    /** The answers for a name that lead other machines to the same host, sorted. */
+    /** The addresses of a name that other machines can use, sorted. */
     public static List<NodeAddress> usable(String name, List<String> answers) {
         return answers.stream()
                 .filter(answer -> !answer.contains("%") && !answer.startsWith("fe80:"))

@@ -4,7 +4,9 @@ import io.matriarch.inventory.yaml.YamlReading.Flaw;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** A character that looks like a blank where YAML wants one, and is none: text that was copied from a web page has them. */
+/**
+ * Detects Unicode spaces that YAML does not treat as whitespace. Text that was copied from a web page often has them.
+ */
 final class FalseBlank {
 
     private static final String ANY = "[\\u00a0\\u1680\\u2000-\\u200b\\u202f\\u205f\\u3000]";
@@ -13,7 +15,7 @@ final class FalseBlank {
 
     private FalseBlank() {}
 
-    /** That with which a line begins, or which follows the sign behind a name or before an item; {@code line} counts from 1. */
+    /** Finds one in the indentation of a line, or after a colon or a dash. {@code line} is 1-based. */
     static Optional<Flaw> in(String text, int line) {
         return text.lines().skip(Math.max(0, line - 1)).findFirst().flatMap(content -> {
             var first = FIRST.matcher(content);
@@ -28,7 +30,7 @@ final class FalseBlank {
         });
     }
 
-    /** What is wrong with a name that begins with one; empty when it does not. */
+    /** The error for a key that starts with one. */
     static Optional<String> before(String name) {
         return BLANK.matcher(name).lookingAt() ? Optional.of(problem(name.charAt(0))) : Optional.empty();
     }

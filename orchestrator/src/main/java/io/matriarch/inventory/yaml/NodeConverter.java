@@ -24,9 +24,11 @@ import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * The parser's events to a tree of ours; lives while one text is read, and stops at the first event that exceeds a limit.
+ * Builds a {@link YamlNode} tree from the parser's events for one text. It stops at the first event that exceeds a
+ * limit.
  *
- * <p>An anchored part is shared by its aliases, but each alias counts as a copy, because a reader of the tree walks it again.
+ * <p>An anchored part is shared by its aliases, but each alias counts as a copy, because a reader of the tree walks it
+ * again.
  */
 final class NodeConverter {
 
@@ -233,7 +235,7 @@ final class NodeConverter {
         return "?";
     }
 
-    /** What stands first wins, as in PyYAML. */
+    /** The first source of a key wins, as in PyYAML. */
     private void merge(Event event, YamlNode value, Map<String, YamlNode> into) {
         for (var source : value instanceof Sequence sequence ? sequence.items() : List.of(value)) {
             if (source instanceof Mapping mapping) {

@@ -14,7 +14,7 @@ public sealed interface YamlNode {
     /** The line where it begins, from 1. */
     int line();
 
-    /** Whether both say the same, wherever they stand. */
+    /** Whether both have the same content, ignoring line numbers. */
     default boolean sameAs(YamlNode other) {
         return switch (this) {
             case Scalar a ->

@@ -10,8 +10,8 @@ import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.parser.ParserImpl;
 
 /**
- * Text to {@link YamlNode}s by the rules that Ansible's reader has: {@code off} is false, {@code 010} is eight, {@code <<}
- * merges. Unlike it, a key that is given twice is refused, since one of the two would be lost without a word.
+ * Parses text into {@link YamlNode}s by Ansible's rules: {@code off} is false, {@code 010} is eight, {@code <<} merges.
+ * Unlike Ansible it refuses a duplicate key, because one value would be lost silently.
  */
 public final class YamlReader {
 
@@ -22,7 +22,7 @@ public final class YamlReader {
 
     private YamlReader() {}
 
-    /** Reads exactly one document. Nothing in the text can make this throw, recur without end or build objects. */
+    /** Reads exactly one document. No input makes it throw, recurse without limit or instantiate classes. */
     public static YamlReading read(String text) {
         if (text.length() > LARGEST_BYTES || text.getBytes(StandardCharsets.UTF_8).length > LARGEST_BYTES) {
             return malformed(0, 0, "the file must not exceed %d MiB".formatted(LARGEST_BYTES >> 20));
@@ -30,13 +30,13 @@ public final class YamlReader {
         try {
             return new NodeConverter(new ParserImpl(new TextCursor(text), new LoaderOptions())).read();
         } catch (MarkedYAMLException e) {
-            // Never e.getMessage(): it quotes the text around the problem, where a password may stand.
+            // Never e.getMessage(): it quotes the text around the problem, which may contain a password.
             var mark = e.getProblemMark();
             var problem = e.getProblem() == null ? "not YAML" : shortened(e.getProblem());
             if (mark == null) {
                 return malformed(0, 0, "not valid YAML: " + problem);
             }
-            // Where it first makes a difference may be the line after.
+            // The parser may notice such a character only on the next line.
             return FalseBlank.in(text, mark.getLine() + 1)
                     .or(() -> FalseBlank.in(text, mark.getLine()))
                     .map(flaw -> new Malformed(List.of(flaw)))

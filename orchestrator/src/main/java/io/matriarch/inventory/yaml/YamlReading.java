@@ -2,13 +2,13 @@ package io.matriarch.inventory.yaml;
 
 import java.util.List;
 
-/** What came of reading a text as YAML. */
+/** The result of parsing YAML. */
 public sealed interface YamlReading {
 
     /** One document. */
     record Document(YamlNode root) implements YamlReading {}
 
-    /** No document, for every reason that was found. */
+    /** All errors that were found. */
     record Malformed(List<Flaw> flaws) implements YamlReading {
         public Malformed {
             flaws = List.copyOf(flaws);
@@ -18,7 +18,7 @@ public sealed interface YamlReading {
     /**
      * What is wrong, and where.
      *
-     * @param path the names down to the place, joined by dots; empty when the text could not be followed that far
+     * @param path the keys that lead to the error, joined by dots; empty if unknown
      * @param line from 1; 0 when unknown
      * @param column from 1; 0 when unknown
      * @param value the text at fault; empty when there is none, or it may be a secret

@@ -29,7 +29,7 @@ public record RepositoryProbes(RepositoryHosts hosts, InstantSource clock) {
 
     private static final Duration LIMIT_FOR_DEFAULTS = Duration.ofSeconds(10);
 
-    /** @param rank among those of its cluster: every cluster gets its first host before any gets its second */
+    /** @param rank the host's position in its cluster: every cluster's first host is probed before any second host */
     private record Ranked(int rank, RepositoryCheck.Probe probe) {}
 
     public static Optional<BackupSpec> backups(DeclaredCluster cluster) {

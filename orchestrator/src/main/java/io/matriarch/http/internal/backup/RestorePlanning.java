@@ -43,7 +43,7 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
                         DecisionContext.of(view.orElseThrow(() -> Journal.noSuchCluster(cluster)), clock.instant()));
     }
 
-    /** The same for a command whose plan is made here. */
+    /** Like {@link #context}, with the reported backups, for a command whose plan is computed here. */
     CompletionStage<DecisionContext> contextOfPlan(ClusterName cluster) {
         return gateway.view(cluster)
                 .thenApply(view -> DecisionContext.withBackups(
@@ -60,7 +60,7 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
         var answers = new ConcurrentHashMap<InstanceId, Catalog>();
         var primary = state.leader().map(Leadership::instance).filter(_ -> archivesFirst && !state.isStandby()).stream()
                 .toList();
-        // The first reading of a long journal takes as long as that of the repositories.
+        // The first read of a long journal takes as long as reading the repositories, so both run concurrently.
         var folded = logs.ask(state.name(), IncidentLog::sequence);
         return read(primary, true, query, answers)
                 .thenCompose(_ ->
@@ -89,7 +89,7 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
                 .toArray(CompletableFuture[]::new));
     }
 
-    /** The best plan that its host can carry out. Only hosts that have the best backup come into question. */
+    /** The best plan that its host can carry out. Only hosts that have the best backup are considered. */
     public CompletionStage<RestorePlan> feasible(ClusterName cluster, RestorePlanner planner, RestoreQuery query) {
         var plans = plans(cluster, planner, query.restoration());
         var byHost = new LinkedHashMap<InstanceId, RestorePlan>();
@@ -120,7 +120,7 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
         });
     }
 
-    /** @throws Rejection if no backup leads there */
+    /** @throws Rejection if no backup reaches the target */
     private List<RestorePlan> plans(ClusterName cluster, RestorePlanner planner, Restoration asked) {
         return switch (planner.plan(asked)) {
             case RestorePlanner.Choice.Found(var plans) -> plans;
@@ -137,7 +137,7 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
         };
     }
 
-    /** The cluster's own objections come before the repositories are read. */
+    /** Runs the cluster's decider, so that a refusal is found before the repositories are read. */
     public static Decision decide(DecisionContext context, ClusterCommand command) {
         return ClusterDecider.decide(context.state(), command, context.seen(), context.now(), context.ids());
     }

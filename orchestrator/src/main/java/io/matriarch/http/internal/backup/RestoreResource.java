@@ -79,7 +79,7 @@ public record RestoreResource(RestorePlanning planning) {
                                         planning.clock().instant()))));
     }
 
-    /** If no agent has answered, the one that restores chooses by its own repositories. */
+    /** If no agent has answered, the restoring agent chooses the backup from its own repositories. */
     private CompletionStage<HttpResponse> restore(Call call) {
         var asked = command(call);
         return planning.context(call.cluster())
@@ -207,7 +207,10 @@ public record RestoreResource(RestorePlanning planning) {
         return warnings;
     }
 
-    /** A publisher goes on from what its slot has confirmed. Every member has pg_subscription, so a standby answers for a primary that is down. */
+    /**
+     * A publisher resumes from the position that its slot has confirmed. Every member has pg_subscription, so a standby
+     * can report for a primary that is down.
+     */
     private static Optional<String> subscriptionWarning(DecisionContext context) {
         var consequence =
                 "publishers do not resend what %s received after the target, so copy the subscribed tables again";

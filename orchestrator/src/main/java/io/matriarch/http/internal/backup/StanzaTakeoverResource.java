@@ -76,7 +76,7 @@ public record StanzaTakeoverResource(RestorePlanning planning) {
                                                 completed(RestorePlanning.plan(context, command(found)), found)))))));
     }
 
-    /** No repository is taken over unread. */
+    /** Refuses the takeover if the primary cannot read a repository. */
     private CompletionStage<StanzaTakeoverPlan> plan(DecisionContext context) {
         if (RestorePlanning.decide(context, BACKUP) instanceof Decision.Refused(var refusal)) {
             throw Rejection.of(refusal);

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The incident logs of the clusters that were last asked about, so that a question reads only the events that are new. */
+/** Caches the incident logs of recently queried clusters, so that a query reads only new events. */
 public final class IncidentLogs {
 
     private static final int KEPT = 64;

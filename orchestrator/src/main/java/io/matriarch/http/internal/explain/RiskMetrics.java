@@ -129,7 +129,7 @@ public final class RiskMetrics {
         gauge.register(rows, true);
     }
 
-    /** Empty for what is no reason for an alert. */
+    /** Empty for a finding that should not raise an alert. */
     private static String subject(Risk.Finding finding) {
         return switch (finding.code()) {
             case "no-standby", "not-observed", "zone-loss-blocks-failover", "zone-loss-blocks-writes" -> "";

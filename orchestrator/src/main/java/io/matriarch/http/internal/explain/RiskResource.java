@@ -61,7 +61,7 @@ public final class RiskResource {
                                 .returning(Preview.class, "The decision, also if it is a refusal.")));
     }
 
-    /** One cluster that does not respond is no reason to hide the others. */
+    /** A cluster that does not respond is reported as unknown, so that the others are still shown. */
     private CompletionStage<HttpResponse> fleet(Call call) {
         call.allowing();
         return gateway.each().thenCompose(views -> {

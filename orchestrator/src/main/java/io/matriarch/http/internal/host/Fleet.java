@@ -40,7 +40,7 @@ record Fleet(Caller caller, List<ClusterState> clusters, List<FleetHost> hosts, 
                         "no instance runs on the host '%s'; see `matriarch host list`".formatted(Shown.of(name))));
     }
 
-    /** Of every cluster that depends on that host: for its etcd, or as its upstream. */
+    /** Requires access to every cluster that depends on the host, for its etcd or as its upstream. */
     void requireScope(FleetHost host) {
         var dependent = Stream.concat(
                 etcds.stream().filter(etcd -> etcd.isOn(host.address())).flatMap(etcd -> etcd.clusters().stream()),

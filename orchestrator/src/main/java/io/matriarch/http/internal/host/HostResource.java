@@ -187,7 +187,7 @@ public record HostResource(
                 risks);
     }
 
-    /** Returns the cluster's obstacle to which one can consent, and fails for all others. */
+    /** Returns the cluster's obstacle if {@code force} can override it, and fails for any other. */
     private Optional<String> check(Call call, FleetHost host, HostOrder order) {
         Function<Boolean, CommandAnswer> preview = force -> ask(
                 call,
@@ -230,7 +230,7 @@ public record HostResource(
                                 .max()
                                 .orElseThrow()
                         + 1);
-        // A replacement that has failed goes on with the member that it has built.
+        // A retry of a failed replacement continues with the member that it has built.
         var successor = old.work()
                 .flatMap(work -> work.order().successor())
                 .flatMap(cluster::instance)
@@ -253,7 +253,7 @@ public record HostResource(
                 .join();
     }
 
-    /** Answers with the hosts as the request leaves them, or would. */
+    /** Returns the hosts in their state after the request, also in a dry run. */
     private HostsBody send(
             Call call,
             Fleet fleet,

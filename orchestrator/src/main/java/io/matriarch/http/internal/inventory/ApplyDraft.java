@@ -23,13 +23,13 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 
 /**
- * What is about to be done.
+ * Everything that one {@code apply} will do.
  *
- * @param decided what the deciders make of it
+ * @param decided the plan from each cluster's decider
  * @param planned what {@code plan} destroys
- * @param passwords of clusters that are there, whose password is another now
- * @param unheeded whose declared password is another than the cluster was built with
- * @param drifts what somebody has changed by hand
+ * @param passwords for existing clusters, the owners of the passwords that change
+ * @param unheeded the roles whose declared password is ignored, because the cluster was created with another
+ * @param drifts manual changes to roles and databases
  * @param owners which cluster each node belongs to
  * @param warnings that no etcd is declared, or a PostgreSQL is newer than tested
  */
@@ -48,7 +48,7 @@ record ApplyDraft(
         SortedMap<ClusterName, RepositoryCheck.Verdict> repositories)
         implements ApplyDraftBuilder.With {
 
-    /** The kind of a step that only tells of something. */
+    /** The kind of a step that reports a difference and changes nothing. */
     private static final String DRIFT = "drift";
 
     private List<ApplyBody.Notice> notices() {
@@ -82,7 +82,7 @@ record ApplyDraft(
                 PlanBody.all(plans().stream()));
     }
 
-    /** Those of the clusters in which something changes. */
+    /** The plans of the clusters that change. */
     List<Plan> plans() {
         var changes = steps().stream()
                 .filter(ApplyBody.Step::changes)
@@ -95,7 +95,7 @@ record ApplyDraft(
                 .toList();
     }
 
-    /** Everything that this apply deletes, overwrites or gives up in that cluster. */
+    /** Everything that this apply deletes, overwrites or discards in that cluster. */
     private List<Destruction> destroys(ClusterName cluster) {
         var all = new ArrayList<>(planned.getOrDefault(cluster, List.of()));
 

@@ -101,8 +101,8 @@ final class ApplyPlanning {
     }
 
     /**
-     * What somebody has changed by hand on the leaders of clusters that are declared and there, and what would be dropped. A later part of an
-     * inventory asks only the clusters that it drops something in.
+     * Asks the primaries of the declared, existing clusters for manual changes and for what would be dropped. A later
+     * part of a large inventory asks only the clusters in which it drops something.
      */
     private CompletionStage<SortedMap<ClusterName, DriftReport>> drifts(
             Inventory inventory, List<ClusterView> views, String after) {
@@ -268,7 +268,7 @@ final class ApplyPlanning {
         return all;
     }
 
-    /** Nobody can lead without one, so a forgotten group shall not first show as a cluster that is never built. */
+    /** No primary can start without etcd, so a missing group is reported before a cluster hangs in its creation. */
     private Optional<ApplyBody.Notice> withoutEtcd(Inventory inventory) {
         return inventory.clusters().values().stream()
                 .map(declared -> declared.spec().settings())
@@ -321,7 +321,10 @@ final class ApplyPlanning {
                         .stream());
     }
 
-    /** What each cluster's decider makes of its declaration. A guard's refusal stops the whole inventory, also in a dry run. */
+    /**
+     * Runs each cluster's decider on its declaration. A refusal by {@code pg_safeguard} stops the whole inventory, also
+     * in a dry run.
+     */
     private SortedMap<ClusterName, Plan> decided(
             Inventory inventory, ApplyPlan steps, List<ClusterView> views, SortedMap<ClusterName, DriftReport> drifts) {
         var now = clock.instant();

@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Converging on an inventory: read it whole or refuse it whole, plan, command each cluster. */
+/** Applies an inventory: validates all of it, plans the changes, and sends a command to each cluster. */
 public final class ApplyResource {
 
     private static final Parameter MOVE_ETCD = Parameter.query(
@@ -48,13 +48,19 @@ public final class ApplyResource {
              "text": "all: { children: { pg-test: { hosts: { 10.0.0.1: { pg_seq: 1, pg_role: primary }, 10.0.0.2: { pg_seq: 2, pg_role: replica } }, vars: { pg_cluster: pg-test } } } }",
              "dryRun": false}""";
 
-    /** An inventory of the largest size is longer as JSON: line ends, quotes and tabs take two bytes there. */
+    /** JSON escapes line ends, quotes and tabs, so the body can be twice the size of the inventory. */
     private static final long LARGEST_BODY = 2L * YamlReader.LARGEST_BYTES + (64 << 10);
 
-    /** Each waits for the journal. More would only queue there, ahead of the decisions of running clusters, until they time out. */
+    /**
+     * Each command waits for the journal. More would queue there, ahead of the decisions of running clusters, until
+     * they time out.
+     */
     private static final int COMMANDS_AT_ONCE = 16;
 
-    /** After this, a part of an inventory takes no further cluster. With the timeout of the last command it is within that of a request. */
+    /**
+     * One request starts no further cluster after this time. Together with the last command's timeout, it stays within
+     * the request timeout.
+     */
     private static final Duration PART = Duration.ofSeconds(30);
 
     private final ClusterGateway gateway;
@@ -130,7 +136,7 @@ public final class ApplyResource {
                                 : Optional.empty()));
     }
 
-    /** All have accepted, or a problem that names those that have not. */
+    /** Fails with a problem that names the refusing clusters, unless all have accepted. */
     private static SortedMap<ClusterName, AnswerBody> answers(List<Told> told, Attribution by) {
         var answers = new TreeMap<ClusterName, AnswerBody>();
         var refusals = new ArrayList<Violation>();

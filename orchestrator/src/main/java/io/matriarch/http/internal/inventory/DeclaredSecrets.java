@@ -41,7 +41,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The secrets of an inventory: into a revision that takes effect only if the cluster accepts the command that names it. */
+/**
+ * Stores the secrets of an inventory in a revision, which takes effect only if the cluster accepts the command that
+ * names it.
+ */
 public final class DeclaredSecrets {
 
     /** How {@link #changed} names the owners of the secrets of repository 1 and 2. */
@@ -49,7 +52,7 @@ public final class DeclaredSecrets {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredSecrets.class);
 
-    /** By which agents, members and exporters get in. */
+    /** The passwords with which agents, members and exporters log in. */
     private static final List<String> OF_SERVERS =
             List.of("postgres", "replicator", SecretNames.of(MetricsSpec.ROLE.name()));
 
@@ -76,12 +79,12 @@ public final class DeclaredSecrets {
         this.random = random;
     }
 
-    /** Whose declared password differs from the one in force, for people. Blocks. */
+    /** The owners of the passwords whose declared value differs from the active one, for display. Blocks. */
     List<String> changed(DeclaredCluster declared, ClusterState state) {
         return owners(declared, changedNames(byName(declared), revisions.view(state.name(), state.settings())));
     }
 
-    /** Those of them that have a password to lose. A role that is declared for the first time has none. Blocks. */
+    /** Like {@link #changed}, without roles that are declared for the first time and so lose no password. Blocks. */
     List<String> replaced(DeclaredCluster declared, ClusterState state) {
         var inForce = revisions.view(state.name(), state.settings());
         var known = state.settings().roles().stream()
@@ -125,7 +128,10 @@ public final class DeclaredSecrets {
                 .filter(_ -> !changedNames(next, inForce).isEmpty());
     }
 
-    /** Whose declared password is another than the one that the cluster was built with, and keeps. Blocks. */
+    /**
+     * The system roles whose declared password is ignored, because the cluster keeps the one that it was created with.
+     * Blocks.
+     */
     List<String> unheeded(DeclaredCluster declared, ClusterState state) {
         if (declared.systemPasswords().isEmpty()
                 || declared.spec().settings().inside().upstream().isPresent()) {
@@ -191,7 +197,9 @@ public final class DeclaredSecrets {
                 SecretRevisions.id(named).filter(_ -> !isUnchanged));
     }
 
-    /** Carries out in the store what the journal has already decided. A cluster that was removed with its data counts as unknown. */
+    /**
+     * Brings the secret store up to date with the journal. A cluster that was removed with its data counts as unknown.
+     */
     private ClusterState caughtUp(ClusterName cluster) {
         var last = journal.last(cluster);
         if (last.state().leftNothing()) {

@@ -91,7 +91,7 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
             if (obstacle.isPresent()) {
                 return new CommandAnswer.Refused(new Refusal.NotReady(cluster, obstacle.get()));
             }
-            // The keys are at these endpoints already, or are on their way there.
+            // The keys are at these endpoints already, or are being moved there.
             move.filter(_ -> starting.isEmpty())
                     .map(Move::to)
                     .or(() -> staying)

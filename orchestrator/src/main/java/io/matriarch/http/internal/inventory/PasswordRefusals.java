@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The published passwords of an inventory, as they are after its vaults and lookups. */
+/** Refuses Pigsty's published default passwords, also when they come from a vault or a lookup. */
 final class PasswordRefusals {
     private static final String PUBLISHED =
             "this password is one of Pigsty's published defaults, so anybody can log in with it; ";

@@ -20,7 +20,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Tries the repositories of one {@code apply} from their hosts. The default one is only listed: a cluster is built with it also where pgBackRest is missing.
+ * Probes the repositories of one {@code apply} from their hosts. The default repository is only listed, because a
+ * cluster is created with it even where pgBackRest is missing.
  *
  * @param declared the inventory as it was read
  */

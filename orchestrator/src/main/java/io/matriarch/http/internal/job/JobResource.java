@@ -146,7 +146,10 @@ public record JobResource(RestorePlanning planning) {
         });
     }
 
-    /** Starts a copy of the present on a host that can make it. A drill that none can make starts all the same, to fail on record. */
+    /**
+     * Starts a copy of the current data on a host that can restore it. A drill starts even if no host can, so that its
+     * failure is recorded.
+     */
     private CompletionStage<HttpResponse> toPresent(
             Call call, DecisionContext context, ClusterCommand.StartJob command, List<InstanceId> preferred) {
         if (RestorePlanning.decide(context, command) instanceof Decision.Refused) {

@@ -19,7 +19,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** What a cluster was, by its journal alone, and whether that is what it lives by now. */
+/** Replays a cluster's state from its journal, and compares it with the live state. */
 public final class AuditResource {
 
     private static final Parameter AT = Parameter.query(

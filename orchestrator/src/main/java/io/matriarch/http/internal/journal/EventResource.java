@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** A cluster's journal: in stretches, or as a stream that goes on. */
+/** A cluster's events, in pages or as a continuous stream. */
 public final class EventResource {
 
     private static final Parameter LIMIT =

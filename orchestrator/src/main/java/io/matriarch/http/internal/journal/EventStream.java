@@ -10,13 +10,13 @@ import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 
 /**
- * A cluster's events from any sequence number on, as they come, in the format of server-sent events.
+ * Streams a cluster's past and new events as server-sent events.
  *
  * @see <a href="https://html.spec.whatwg.org/multipage/server-sent-events.html">Server-sent events</a>
  */
 public final class EventStream {
 
-    /** A comment: says that the stream lives, and to proxies between that it is no dead connection. */
+    /** An SSE comment, which shows the client and proxies that the connection is alive. */
     private static final ByteString HEARTBEAT = ByteString.fromString(": nothing new\n\n");
 
     private final EventFeed feed;

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is counted in a cluster's journal. Counted anew by each server from the first event on, so no restart sets it back.
+ * Counters derived from a cluster's journal. Each server counts from the first event, so a restart does not reset them.
  *
  * @param sequence the last event that was counted
- * @param lastOutage how long writes were not possible at the last change of leader, as far as its phases tell
+ * @param lastOutage the write outage of the last failover or switchover, as the sum of its phases
  */
 public record JournalFigures(
         long sequence,
@@ -32,7 +32,7 @@ public record JournalFigures(
 
     private static final int BATCH = 1_000;
 
-    /** These figures and what has come since. Blocks. */
+    /** These counters, updated with all newer events. Blocks. */
     public JournalFigures upToDate(EventLog log, ClusterName cluster) {
         var figures = this;
         List<EventLog.Entry> entries;

@@ -9,7 +9,7 @@ import io.matriarch.protocol.internal.site.SitePair;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** Holds a token for some clusters only to the other clusters of this installation that a command affects. */
+/** Requires a token that is limited to some clusters to cover the other clusters that a command affects. */
 public record AffectedClusters(ClusterGateway gateway) {
 
     /** For a command that changes which site is writable. */
@@ -29,7 +29,10 @@ public record AffectedClusters(ClusterGateway gateway) {
         return checking(handler, (cluster, all) -> all.filter(other -> streamsFrom(other, cluster)));
     }
 
-    /** By the same test as the peer's when it is told that it is superseded. A namesake has other data. */
+    /**
+     * The test that the peer applies when it is told that it is superseded. An unrelated cluster of the same name has
+     * another system identifier.
+     */
     private static boolean isOtherSite(ClusterState cluster, ClusterState other) {
         return SitePair.of(cluster.settings())
                         .filter(pair -> pair.peer().equals(other.name()))

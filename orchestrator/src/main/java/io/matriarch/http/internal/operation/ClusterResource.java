@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Clusters as they are now. The {@code ETag} is the number of the last event: what was only observed does not change it. */
+/**
+ * The current state of clusters. The {@code ETag} is the sequence number of the last event, so observations do not
+ * change it.
+ */
 public final class ClusterResource {
 
     private static final Parameter IF_NONE_MATCH = Parameter.header("If-None-Match", String.class, "");

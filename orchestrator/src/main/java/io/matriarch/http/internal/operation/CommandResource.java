@@ -37,7 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Commands to one cluster. Accepted means: in the journal, and under way or done; the events tell how it ends. */
+/** Commands for one cluster. An accepted command is in the journal, and later events report its outcome. */
 public final class CommandResource {
 
     private final ClusterGateway gateway;
@@ -191,7 +191,7 @@ public final class CommandResource {
         };
     }
 
-    // Streams would need it as a parameter either way: it is a field of the body.
+    // The parameter is optional because it is a field of the body.
     private static Optional<InstanceId> candidate(
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<String> name) {
         return name.map(value -> checked("/candidate", value, InstanceId::parse));

@@ -42,8 +42,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The check of every command that places something on a host: against the token's scope, and against what else is there under any of the host's
- * addresses. What a cluster already has is not checked again, so an overlap from the past locks out neither side.
+ * Checks every command that places something on a host: against the token's scope, and against what else uses any of
+ * the host's addresses. A cluster's existing hosts are not checked again, so an old overlap blocks neither cluster.
  */
 public final class Placements {
 
@@ -111,7 +111,7 @@ public final class Placements {
         }
     }
 
-    /** @param releases which present claims the command gives up */
+    /** @param releases selects the existing claims that the command releases */
     private record Request(Caller caller, List<Claim> claims, Predicate<Claim> releases, boolean dryRun) {}
 
     private final ClusterGateway gateway;
@@ -256,7 +256,7 @@ public final class Placements {
         if (added.isEmpty()) {
             return List.of();
         }
-        // These would refuse the command, and keep what they have.
+        // These clusters would refuse the command, so they keep their hosts.
         var frozen = views.stream()
                 .map(ClusterView::state)
                 .filter(state ->

@@ -17,7 +17,10 @@ import io.matriarch.protocol.id.InstanceId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Has the poolers of all members renew their server connections. That changes no state and ends no session, so it is no event. */
+/**
+ * Makes PgBouncer on all members renew its server connections. That changes no state and ends no session, so no event
+ * is recorded.
+ */
 public final class ReconnectResource {
     private static final int MEMBERS_AT_ONCE = 16;
 

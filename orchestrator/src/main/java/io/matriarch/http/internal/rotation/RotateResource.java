@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Starts a password rotation, unless someone outside the cluster relies on its passwords: its actor cannot know that. */
+/**
+ * Starts a password rotation, unless the inventory or another cluster depends on the passwords. The cluster's actor
+ * cannot check that.
+ */
 public final class RotateResource {
 
     private final ClusterGateway gateway;

@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.http.wire.Problem;
 import io.matriarch.http.wire.WireJson;
 
-/** Responses. */
+/** Builds HTTP responses. */
 public final class Answers {
 
     public static final ContentType PROBLEM = ContentTypes.create(

@@ -15,10 +15,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Bodies of requests, from JSON to records; what is wrong is said without quoting the body, which may hold passwords. */
+/** Parses request bodies into records. Errors never quote the body, which may hold passwords. */
 public final class Bodies {
 
-    /** Names, values and brackets. Only the files and secrets of an inventory come in numbers. */
+    /** JSON tokens: names, values and brackets. Only the files and secrets of an inventory need many. */
     private static final int MOST_TOKENS = 200_000;
 
     private static final JsonMapper JSON = limited(WireJson.strict());

@@ -32,7 +32,7 @@ public final class Bounded<T, R> {
         return map(items, atOnce, () -> true, request);
     }
 
-    /** The same for the first {@code atOnce} items, and for those after them until {@code goesOn} is false. */
+    /** Always requests the first {@code atOnce} items, and later ones only while {@code goesOn} is true. */
     public static <T, R> CompletionStage<List<R>> map(
             List<T> items, int atOnce, BooleanSupplier goesOn, Function<T, CompletionStage<R>> request) {
         var bounded = new Bounded<>(items, atOnce, goesOn, request);

@@ -30,13 +30,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A request that has found its route.
+ * A request that matched a route.
  *
  * @param contract of its route
  * @param captures the path's variables by name
  * @param body whole, and no larger than the route allows
  * @param login whose caller has the role that the route requires
- * @param timeLeft until its caller is told of a time-out
+ * @param timeLeft until the request times out
  */
 public record Call(
         HttpRequest request,
@@ -50,7 +50,7 @@ public record Call(
         return flag(Parameters.DRY_RUN);
     }
 
-    /** Gives a cluster the command with the options of this call. It does not begin once the call has timed out. */
+    /** Sends the command to a cluster with the options of this call. It is not started once the call has timed out. */
     public CompletionStage<CommandAnswer> send(ClusterGateway gateway, ClusterName cluster, ClusterCommand command) {
         var options = new ClusterCommand.WithOptions(command, isDryRun(), flag(Parameters.FORCE), agreed());
         var isPlain =
@@ -59,7 +59,7 @@ public record Call(
     }
 
     /**
-     * For a plan that knows more than the cluster's decider.
+     * For a plan with harms that the cluster's decider cannot know.
      *
      * @throws Rejection if it has a harm to which the caller has not agreed
      */
@@ -95,7 +95,10 @@ public record Call(
         return new Attribution(caller().name(), address(request), reason);
     }
 
-    /** The peer of the connection. Headers such as {@code X-Forwarded-For} are the client's word, and are not used. */
+    /**
+     * The peer of the connection. Headers such as {@code X-Forwarded-For} are ignored, because the client controls
+     * them.
+     */
     public static Optional<String> address(HttpRequest request) {
         return request.getAttribute(AttributeKeys.remoteAddress)
                 .flatMap(RemoteAddress::getAddress)
@@ -105,7 +108,7 @@ public record Call(
     /**
      * The cluster that the path names.
      *
-     * @throws Rejection when no cluster may be called that
+     * @throws Rejection if the name is invalid
      */
     public ClusterName cluster() {
         var value = captures.getOrDefault("name", "");
@@ -119,7 +122,7 @@ public record Call(
     /**
      * The instance that the path names.
      *
-     * @throws Rejection when no instance may be called that, or none of this cluster
+     * @throws Rejection if the name is invalid, or belongs to another cluster
      */
     public InstanceId instance() {
         var cluster = cluster();
@@ -145,7 +148,7 @@ public record Call(
     }
 
     /**
-     * Allows the query parameters of its contract, and a reason unless it is a GET.
+     * Checks that the query has only the contract's parameters, and {@code reason} unless this is a GET.
      *
      * @throws Rejection when it has others
      */
@@ -153,7 +156,7 @@ public record Call(
         return allowingOnly(contract.parameters().toArray(Parameter[]::new));
     }
 
-    /** The same with a part of those parameters. */
+    /** Like {@link #allowing}, for a subset of those parameters. */
     public Call allowingOnly(Parameter... parameters) {
         var allowed = new ArrayList<String>();
         for (var parameter : parameters) {
@@ -202,7 +205,7 @@ public record Call(
                 return number;
             }
         } catch (NumberFormatException noNumber) {
-            // The sentence below is for both.
+            // Reported below, like a number that is out of range.
         }
         throw invalidParameter(name, value, "expected an integer from %d to %d".formatted(least, most));
     }

@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a route takes and returns. {@link Call} holds requests to it, and {@code openapi.json} is generated from it.
+ * What a route takes and returns. {@link Call} checks requests against it, and {@code openapi.json} is generated from
+ * it.
  *
  * <p>What follows from the {@link Route} is not repeated here: the role, the usual parameters and the usual errors.
  *
  * @param description Markdown; may be empty
- * @param faults errors that a route of its kind does not usually have
+ * @param faults errors in addition to the usual ones
  * @param timesOut whether it may answer {@link Fault#TIMED_OUT}
  */
 public record Contract(
@@ -25,7 +26,7 @@ public record Contract(
 
     public static final String IN_PROGRESS = "In progress; later events report the outcome.";
 
-    /** Of a route that is not part of the API. */
+    /** For a route that is not part of the API. */
     static final Contract NONE = of("");
 
     /**
@@ -39,7 +40,7 @@ public record Contract(
         return new Contract(summary, "", List.of(), new Body(NoBody.class, "{}", ""), List.of(), List.of(), true);
     }
 
-    /** Of a route that answers through {@link io.matriarch.http.internal.operation.CommandResource#carryOut}. */
+    /** For a route that answers through {@code CommandResource}. */
     public static Contract command(String summary) {
         return of(summary)
                 .planned()
@@ -48,7 +49,7 @@ public record Contract(
                 .returning(Reply.json(202, AnswerBody.class, IN_PROGRESS));
     }
 
-    /** Of a route that sends its commands with {@link Call#send}. */
+    /** For a route that sends its commands with {@link Call#send}. */
     public Contract planned() {
         return taking(Parameters.DRY_RUN, Parameters.AGREED);
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Responses of one kind that blocking code writes while the client reads them. Those over the limit wait for their turn. */
+/** Streams responses that blocking code writes while the client reads. Downloads over the limit wait for their turn. */
 public final class Downloads {
 
     private static final Logger LOG = LoggerFactory.getLogger(Downloads.class);

@@ -6,7 +6,7 @@ import io.matriarch.protocol.command.Refusal;
 import java.util.List;
 
 /**
- * The kinds of problems: what they are called, and their HTTP status.
+ * A kind of error, with its HTTP status.
  *
  * @param code a stable word for programs
  * @param title the same for every occurrence
@@ -47,7 +47,7 @@ public record Fault(int status, String code, String title) {
             new Fault(503, "server-not-ready", "Matriarch is starting or cannot reach its journal");
     public static final Fault TIMED_OUT = new Fault(504, "timed-out", "Timed out, outcome unknown");
 
-    /** What a refused command is: something that is not there, or a conflict with what the cluster is now. */
+    /** Maps a refused command to 404 for something that does not exist, or else to 409. */
     public static Fault of(Refusal refusal) {
         return switch (refusal) {
             case Refusal.NoSuchCluster r -> NO_SUCH_CLUSTER;

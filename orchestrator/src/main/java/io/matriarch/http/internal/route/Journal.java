@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The event log, whose calls block, on threads that may. */
+/** Runs the event log's blocking calls on an executor. */
 public final class Journal {
 
     private static final int PAGE = 1_000;
@@ -55,7 +55,7 @@ public final class Journal {
                 .iterator();
     }
 
-    /** What a cluster has become by its last event; blocks. */
+    /** The state after the cluster's last event. Blocks. */
     public EventLog.StateAt last(ClusterName cluster) {
         return new ReplayIndex(log).at(cluster, Long.MAX_VALUE);
     }

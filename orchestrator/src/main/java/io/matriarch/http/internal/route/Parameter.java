@@ -7,10 +7,10 @@ import java.util.stream.Stream;
 /**
  * A value in the path, the query or a header of a request.
  *
- * @param types what its text stands for; usually one
- * @param least of a number, or of the length of a text
- * @param most the same
- * @param usual the number that applies when it is not given
+ * @param types the types that it is parsed as; usually one
+ * @param least the minimum of a number, or of a text's length
+ * @param most the maximum
+ * @param usual the default of a number
  * @param description Markdown; may be empty
  */
 public record Parameter(

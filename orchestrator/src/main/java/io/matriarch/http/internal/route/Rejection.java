@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A request that is not carried out, on its way to the one place that turns it into a problem. No stack: it is an answer. */
+/**
+ * A refused request, which the router turns into a problem document. It has no stack trace, because it is not a
+ * failure.
+ */
 public final class Rejection extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -50,14 +53,14 @@ public final class Rejection extends RuntimeException {
         return condition;
     }
 
-    /** The path is one of ours, the method is none of {@code allowed}. */
+    /** For a known path whose method is not in {@code allowed}. */
     public static Rejection ofMethod(String method, Collection<String> allowed) {
         var methods = String.join(", ", allowed);
         return new Rejection(Fault.METHOD_NOT_ALLOWED, "method %s is not allowed; use %s".formatted(method, methods))
                 .withHeader("Allow", methods);
     }
 
-    /** The same, answered with that one header. */
+    /** This rejection with one response header. */
     public Rejection withHeader(String name, String value) {
         return new Rejection(fault, detail(), violations, Map.of(name, value), condition);
     }

@@ -13,16 +13,16 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One thing that can be asked of the server, and who may ask it.
+ * One method and path of the API, with its handler and the permission that it requires.
  *
- * <p>Unless a route says otherwise, a GET requires a viewer and any other method an admin. A token for some clusters only may use the
- * routes below {@code /v1/clusters/{name}} of those clusters, and no other route that is not {@link #checkingScope}. The OpenAPI
- * document says the same in {@code x-role} and {@code x-scope}.
+ * <p>Unless a route says otherwise, a GET requires a viewer and any other method an admin. A token for some clusters
+ * only may use the routes below {@code /v1/clusters/{name}} of those clusters, and no other route that is not {@link
+ * #checkingScope}. The OpenAPI document says the same in {@code x-role} and {@code x-scope}.
  *
- * @param template a path in which a segment like {@code {name}} stands for any one
+ * @param template a path in which a segment such as {@code {name}} matches any value
  * @param largestBody in bytes
- * @param role the least that is required; empty when no token is
- * @param secretResponse then it is not stored for an {@code Idempotency-Key}
+ * @param role the minimum role; empty if no token is required
+ * @param secretResponse whether the response must not be stored for an {@code Idempotency-Key}
  */
 @Withers
 public record Route(
@@ -45,7 +45,7 @@ public record Route(
         CompletionStage<HttpResponse> handle(Call call);
     }
 
-    /** What the route means to a token for some clusters only. */
+    /** How the route treats a token that is limited to some clusters. */
     public enum Scope {
         /** Allowed if the path names one of its clusters. */
         CLUSTER,
@@ -84,7 +84,7 @@ public record Route(
         return withRole(Optional.of(least));
     }
 
-    /** For everybody who reaches the port. The handler must not rely on {@link Call#caller}. */
+    /** Allows every client. The handler must not rely on {@link Call#caller}. */
     public Route withoutToken() {
         return with().role(Optional.empty()).scope(Scope.FILTERED).build();
     }
@@ -113,7 +113,7 @@ public record Route(
                 || (acts() && !template.startsWith("/v1/tokens"));
     }
 
-    /** What the template's variables stand for in {@code path}; empty when the path is another. */
+    /** The values of the template's variables in {@code path}; empty if the path does not match. */
     public Optional<SortedMap<String, String>> match(List<String> path) {
         var pattern = segments();
         if (pattern.size() != path.size()) {

@@ -133,7 +133,7 @@ public final class SiteResource {
                         .thenApply(answer -> CommandResource.answer(peer, answer, by)));
     }
 
-    /** Each site knows of slots that would be lost. */
+    /** Adds the replication slots that the standby site reports as lost. */
     private static CommandAnswer withLossesOf(CommandAnswer.Accepted standby, ClusterName peer, CommandAnswer answer) {
         var losses = standby.plan().map(Plan::destroys).orElse(List.of());
         return CommandResource.completed(

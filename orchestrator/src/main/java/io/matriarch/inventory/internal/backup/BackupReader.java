@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Backups: whether, where to and for how long. Where the inventory says nothing of pgBackRest, nor when to take them, {@link io.matriarch.inventory.UnsaidBackups}
- * decides.
+ * Reads whether backups are taken, their repositories and their retention. {@code UnsaidBackups} decides if the
+ * inventory has no backup key.
  */
 public final class BackupReader {
 
-    /** Whoever declares one of these has said whether there are backups. */
+    /** Declaring any of these keys decides whether there are backups. */
     public static final List<String> DECISIVE = List.of("pgbackrest_enabled", "pgbackrest_method", "pgbackrest_repo");
 
     private static final String REPOSITORIES = "pgbackrest_repo must be a mapping of repository names to their options";
@@ -57,7 +57,7 @@ public final class BackupReader {
                         declared.secrets()));
     }
 
-    /** @param key the variable that has named it */
+    /** @param key the key that names the repository */
     private Optional<DeclaredBackups> repository(HostVariables host, String key, String name) {
         var options = host.get("pgbackrest_repo")
                 .flatMap(at -> reader.mapping(at, REPOSITORIES)
@@ -87,10 +87,7 @@ public final class BackupReader {
                 .orElse(first);
     }
 
-    /**
-     * Absent when nothing is scheduled, as in clusters that were declared before anything could be. Older versions of the distribution have
-     * backups among all that a node does by the calendar.
-     */
+    /** Empty if nothing is scheduled. Older versions of Pigsty have the backup schedule in {@code node_crontab}. */
     private Optional<BackupSchedule> schedule(HostVariables host) {
         var key = host.get("pg_crontab").isPresent() ? "pg_crontab" : "node_crontab";
         if (isScheduleOff(host)) {

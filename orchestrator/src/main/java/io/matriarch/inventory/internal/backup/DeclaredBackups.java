@@ -11,12 +11,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** Backups as the file declares them, with the clear text of what opens their repository. */
+/** The declared backups, with the plain text of their repositories' secrets. */
 public record DeclaredBackups(BackupSpec spec, BackupSecrets secrets) {
 
     /**
-     * Where nothing is said of the repository: below the directory of each instance, a full one each night. By that the older ones go, and
-     * the WAL that only they need.
+     * The default: a repository below each instance's directory, and a nightly full backup, which also expires old
+     * backups and their WAL.
      */
     public static final DeclaredBackups LOCAL =
             new DeclaredBackups(BackupSpec.LOCAL.withSchedule(Optional.of(BackupSchedule.NIGHTLY)), BackupSecrets.NONE);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** {@code pg_pitr}: from which backup a cluster gets its first data. */
+/** Reads {@code pg_pitr}: the backup from which a new cluster is restored. */
 public final class OriginReader {
 
     private static final String RULE =
@@ -29,7 +29,6 @@ public final class OriginReader {
             "a new cluster from pg_pitr has no background workers: no scheduled job, subscription or parallel query runs."
                     + " If its source is gone for good, or once you have removed the source's jobs, add workers: true to pg_pitr";
 
-    /** Each excludes the others; without any of them all archived WAL is applied. */
     private static final String REHEARSAL =
             "with archive: false the cluster is a rehearsal: it writes to no repository and begins with its subscriptions disabled. Unless workers is true, it runs no scheduled job or parallel query";
 
@@ -38,7 +37,7 @@ public final class OriginReader {
     private static final List<String> KEYS = List.of(
             "cluster", "type", "set", "timeline", "exclusive", "archive", "workers", "accept_invalid_databases");
 
-    /** How the distribution goes about it; here a cluster is made as any other. */
+    /** Options of Pigsty's restore procedure, which have no effect here. */
     private static final List<String> NOT_NEEDED =
             List.of("action", "backup", "data", "db_exclude", "db_include", "link_map", "port", "process");
 
@@ -88,7 +87,7 @@ public final class OriginReader {
                 cluster.get(), restoration.get().acceptingInvalid(acceptsInvalid), archive, Optional.of(workers)));
     }
 
-    /** A target that is misspelt would be none, and the cluster would begin with all that is in the archive. */
+    /** Refuses unknown fields: a misspelt target would be ignored, and all archived WAL would be replayed. */
     private void check(String key, Value at) {
         if (NOT_NEEDED.contains(key)) {
             reader.findings()

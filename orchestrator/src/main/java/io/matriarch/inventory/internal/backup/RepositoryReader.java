@@ -25,7 +25,7 @@ final class RepositoryReader {
     private static final List<String> OF_BUCKET =
             List.of("s3_endpoint", "s3_region", "s3_bucket", "s3_key", "s3_key_secret");
 
-    /** What an {@link S3Spec} holds beside those, or implies. */
+    /** Further options that an {@link S3Spec} holds or implies. */
     private static final List<String> ALSO_OF_BUCKET =
             List.of("s3_key_type", "s3_uri_style", "storage_port", "storage_ca_file", "storage_verify_tls");
 
@@ -50,10 +50,10 @@ final class RepositoryReader {
 
     private static final Pattern SIZE = Pattern.compile("(\\d{1,15})([kmgt]?)(?:i?b)?");
 
-    /** Each 1024 of the one before. */
+    /** Powers of 1024. */
     private static final List<String> UNITS = List.of("", "k", "m", "g", "t");
 
-    /** As pgBackRest has it. */
+    /** pgBackRest's limit. */
     private static final long MOST_BYTES = 1L << 50;
 
     private final TypedReader reader;
@@ -64,7 +64,7 @@ final class RepositoryReader {
         this.options = options;
     }
 
-    /** Empty where none can be used, which the findings say. */
+    /** Empty if the repository is invalid; the findings have the reason. */
     static Optional<DeclaredBackups> read(TypedReader reader, Value at) {
         return RecordFields.ofOptions(reader, at, "pgbackrest_repo", KNOWN)
                 .flatMap(options -> new RepositoryReader(reader, options).read());
@@ -206,7 +206,7 @@ final class RepositoryReader {
                         options.flag("storage_verify_tls", true)));
     }
 
-    /** Who declares a passphrase thinks that it is used. */
+    /** A passphrase without {@code cipher_type} is an error, because the user would expect encryption. */
     private Optional<Secret> cipher() {
         var type =
                 word("cipher_type", "none or aes-256-cbc", "none|aes-256-cbc").filter(word -> !word.equals("none"));
@@ -250,7 +250,7 @@ final class RepositoryReader {
         return number <= MOST_BYTES >> shift ? Optional.of(number << shift) : Optional.empty();
     }
 
-    /** The text of an option that looks like that. */
+    /** The value of an option, if it matches the regular expression {@code shape}. */
     private Optional<String> word(String option, String what, String shape) {
         return word(option, what, shape, reader::text);
     }

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** {@code baseline} of the databases of one cluster: SQL in a file that came along with the inventory. It may create roles with passwords. */
+/**
+ * Reads the {@code baseline} of a cluster's databases: an SQL file that was sent with the inventory. It is a secret,
+ * because it may create roles with passwords.
+ */
 final class BaselineReader {
 
     /** Every agent of the cluster gets all of them in one message. */
@@ -40,7 +43,7 @@ final class BaselineReader {
         return sql.map(Secret::new);
     }
 
-    /** A mark that tells one from another and nothing of what is in it. */
+    /** A digest that identifies a baseline without revealing it. */
     static String mark(Secret baseline) {
         return UUID.nameUUIDFromBytes(baseline.value().getBytes(StandardCharsets.UTF_8))
                 .toString();

@@ -66,7 +66,7 @@ public final class DatabaseReader {
     private static final String OWNER_RULE =
             "owner must be a role in pg_users, postgres, or one of dbrole_readonly, dbrole_readwrite, dbrole_admin, dbrole_offline";
 
-    /** To which the agent connects when it makes and drops others. */
+    /** The agent connects to it to create and drop other databases. */
     private static final DatabaseName MAINTENANCE = new DatabaseName("postgres");
 
     private static final DatabaseName TEMPLATE = new DatabaseName("template1");
@@ -81,10 +81,10 @@ public final class DatabaseReader {
     private final SortedMap<DatabaseName, Secret> baselines = new TreeMap<>();
 
     /**
-     * For databases that the roles of these names may own.
+     * {@code declared} has the roles that may own a database.
      *
-     * @param guests who may connect to each of them
-     * @param users who may use the pooler
+     * @param guests the roles that keep {@code CONNECT} with {@code revokeconn}
+     * @param users the roles that may use PgBouncer
      * @param common what every database has ({@code pg_default_schemas}, {@code pg_default_extensions})
      */
     public DatabaseReader(
@@ -119,8 +119,8 @@ public final class DatabaseReader {
      * The declared databases, in the order of the file.
      *
      * @param dropped those that are declared to be absent
-     * @param pooled those behind the pooler
-     * @param baselines SQL that some of them begin with
+     * @param pooled those that PgBouncer serves
+     * @param baselines the SQL that runs when a database is created
      */
     public record Databases(
             List<DatabaseSpec> databases,
@@ -152,7 +152,7 @@ public final class DatabaseReader {
         return new Databases(List.copyOf(specs), List.copyOf(dropped), List.copyOf(pooled), baselines);
     }
 
-    /** What every database has is also in the one that others are copied from, and in the one that is always there. */
+    /** Default schemas and extensions are also created in template1 and postgres. */
     private List<DatabaseSpec> everywhere(Optional<Value> declared) {
         if (common.schemas().wanted().isEmpty() && common.extensions().wanted().isEmpty()) {
             return List.of();
@@ -314,7 +314,7 @@ public final class DatabaseReader {
     /**
      * The schemas in a list of texts, or of mappings with a name.
      *
-     * @param actedOn what else of such a mapping counts, beside its state
+     * @param actedOn the supported fields of a mapping, besides {@code name} and {@code state}
      */
     public static Names schemas(TypedReader reader, List<Value> items, String list, String... actedOn) {
         var fields = Stream.concat(Stream.of("state"), Stream.of(actedOn)).toArray(String[]::new);
@@ -325,7 +325,7 @@ public final class DatabaseReader {
         return new Names(new Wishes<>(names), new Wishes<>(Map.of()), new TreeMap<>());
     }
 
-    /** The same of extensions, each with its schema if it has one. */
+    /** The extensions in such a list, each with its schema if one is declared. */
     public static Names extensions(TypedReader reader, List<Value> items, String list) {
         var places = new TreeMap<String, String>();
         var names = new LinkedHashMap<String, Boolean>();

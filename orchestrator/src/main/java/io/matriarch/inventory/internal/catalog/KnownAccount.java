@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The role of administrators or that of monitoring. The distribution makes them in every cluster, so their names and passwords have
- * variables of their own.
+ * The admin role or the monitoring role. Pigsty creates both in every cluster, so their names and passwords have their
+ * own keys.
  *
- * @param usual the role where nobody says more of it
+ * @param usual the role's attributes, unless a list of roles declares it
  */
 public record KnownAccount(RoleSpec usual, Value password) {
 
@@ -22,7 +22,7 @@ public record KnownAccount(RoleSpec usual, Value password) {
     public static final List<String> KEYS =
             List.of("pg_admin_username", "pg_admin_password", "pg_monitor_username", "pg_monitor_password");
 
-    /** Those whose passwords are declared. */
+    /** The accounts whose passwords are declared. */
     public static List<KnownAccount> of(HostVariables host, TypedReader reader) {
         return Stream.of(
                         read(host, reader, "pg_admin", administrator()),
@@ -31,7 +31,7 @@ public record KnownAccount(RoleSpec usual, Value password) {
                 .toList();
     }
 
-    /** What both are called, whether or not their passwords are declared. */
+    /** The names of both, whether or not their passwords are declared. */
     public static List<String> names(HostVariables host) {
         return List.of(
                 host.get("pg_admin_username")

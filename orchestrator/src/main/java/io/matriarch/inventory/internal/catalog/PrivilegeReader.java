@@ -52,7 +52,7 @@ public final class PrivilegeReader {
         return !role.superuser() && role.memberOf().stream().anyMatch(RoleReader.DEFAULT_ROLES::contains);
     }
 
-    /** Of Pigsty's groups that read, write and define. */
+    /** Pigsty's default privileges for its {@code dbrole_*} groups. */
     private static List<DefaultPrivilege> ofTheDistribution() {
         var privileges = new ArrayList<DefaultPrivilege>();
         for (var reading : List.of("dbrole_readonly", "dbrole_offline")) {
@@ -102,7 +102,7 @@ public final class PrivilegeReader {
                 .findFirst();
     }
 
-    /** What PostgreSQL can grant on them. */
+    /** The privileges that PostgreSQL can grant on these objects. */
     private static List<String> known(Objects objects) {
         return switch (objects) {
             case SCHEMAS -> List.of("USAGE", "CREATE");

@@ -54,13 +54,13 @@ public final class RoleReader {
     private static final List<String> ACTED_ON =
             Stream.concat(OF_ROLE.stream(), PoolFields.OF_USERS.stream()).toList();
 
-    /** The roles that the distribution makes in every cluster; made here, without login, where one is mentioned. */
+    /** Pigsty's group roles. They are created, without login, when the inventory mentions one. */
     static final List<RoleName> DEFAULT_ROLES =
             List.of("dbrole_readonly", "dbrole_readwrite", "dbrole_admin", "dbrole_offline").stream()
                     .map(RoleName::new)
                     .toList();
 
-    /** Names that PostgreSQL refuses for roles: they are words of its GRANT and SET ROLE. */
+    /** Role names that PostgreSQL reserves. */
     private static final List<String> RESERVED = List.of("public", "none");
 
     static final List<RoleName> OURS = List.of(InventoryKeys.SUPERUSER, new RoleName("replicator"));
@@ -80,8 +80,8 @@ public final class RoleReader {
     private final SortedMap<RoleName, Value> places = new TreeMap<>();
 
     /**
-     * @param accounts whose passwords stand elsewhere; made also where no list names them
-     * @param replicator as whom members stream
+     * @param accounts roles whose passwords have their own keys; they are created even if no list names them
+     * @param replicator the replication role
      */
     public RoleReader(TypedReader reader, List<KnownAccount> accounts, RoleName replicator) {
         this.reader = reader;
@@ -93,7 +93,7 @@ public final class RoleReader {
      * The declared roles, in the order of the file, and the clear text of their passwords.
      *
      * @param dropped those that are declared to be absent
-     * @param pooled those who may use the pooler: they log in with a password
+     * @param pooled the roles that may use PgBouncer, which need a password
      */
     public record Roles(
             List<RoleSpec> roles,
@@ -102,7 +102,7 @@ public final class RoleReader {
             List<Farewell> dropped,
             List<PooledUser> pooled) {
 
-        /** Whether only a hash of its password is known, by which nobody can log in as it. */
+        /** Whether only a hash of the role's password is declared, so that Matriarch cannot log in with it. */
         public boolean isHashed(RoleName name) {
             return Optional.ofNullable(passwords.get(name))
                     .filter(Secret::isHash)
@@ -134,7 +134,9 @@ public final class RoleReader {
                 .flatMap(item -> RecordFields.of(reader, item, key, ACTED_ON, LATER).stream());
     }
 
-    /** The distribution lists the roles that every cluster has. */
+    /**
+     * Pigsty's {@code pg_default_roles} lists the superuser and the replication role, which Matriarch manages itself.
+     */
     private boolean isOurs(RecordFields fields) {
         var ours = fields.get("name").flatMap(Value::text).filter(this::isOurs).isPresent();
         if (ours) {
@@ -228,7 +230,7 @@ public final class RoleReader {
                 Optional.of(details(fields, memberships)).filter(details -> !details.equals(RoleDetails.NONE)));
     }
 
-    /** Of two ends the distribution takes the one in days. */
+    /** As in Pigsty, {@code expire_in} takes precedence over {@code expire_at}. */
     private RoleDetails details(RecordFields fields, Memberships memberships) {
         var days = fields.get("expire_in")
                 .flatMap(at -> reader.integer(at, 1, 100_000, "expire_in must be a number of days from 1 to 100000"))
@@ -280,9 +282,9 @@ public final class RoleReader {
     }
 
     /**
-     * Of which roles it is a member, and of which it is one no more: those may be gone already.
+     * The roles that are granted to a role, and those that are revoked, which need not exist.
      *
-     * @param grants those of which more is said
+     * @param grants the memberships that have options
      */
     private record Memberships(Wishes<RoleName> roles, List<Grant> grants) {}
 

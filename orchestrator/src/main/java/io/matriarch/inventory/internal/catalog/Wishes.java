@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is to be there and what is not, in the order of the file. The last word on each counts.
+ * Names that are declared present or absent, in the order of the file. The last declaration of a name wins.
  *
- * @param all each, and whether it is to be there
+ * @param all true for present, false for absent
  */
 record Wishes<T>(Map<T, Boolean> all) {
 

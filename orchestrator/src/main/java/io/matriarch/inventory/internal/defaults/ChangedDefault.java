@@ -37,7 +37,7 @@ public interface ChangedDefault {
                 .anyMatch(node -> !(node instanceof YamlNode.Scalar scalar && scalar.kind() == YamlNode.Kind.NULL));
     }
 
-    /** Whether other keys than its own decide the matter. */
+    /** Whether other keys override this default. */
     default boolean isOverruledBy(ClusterSettings settings, List<InstanceSpec> members) {
         return false;
     }
@@ -47,7 +47,7 @@ public interface ChangedDefault {
         return Optional.empty();
     }
 
-    /** The same for the clients that are connected now. */
+    /** Like {@link #harm}, for the clients that are connected. */
     default Optional<String> harmTo(ConnectedClients clients, ClusterSettings settings) {
         return Optional.empty();
     }

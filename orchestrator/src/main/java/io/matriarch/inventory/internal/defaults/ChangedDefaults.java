@@ -27,7 +27,7 @@ public final class ChangedDefaults {
     public static final ChangedDefault MIRROR = new DefaultMirror();
     public static final ChangedDefault SCHEDULE = new DefaultSchedule();
 
-    /** Those that the inventory of an adoption declares. It has no backups. */
+    /** The defaults that an adoption's inventory declares: all but those of backups. */
     public static final List<ChangedDefault> OF_SERVERS = List.of(
             DURABILITY,
             new DefaultPooling(),
@@ -127,7 +127,7 @@ public final class ChangedDefaults {
         return Declarations.with(cluster, settings.withNamed(named));
     }
 
-    /** Whether the inventory decides the matter. */
+    /** Whether the inventory declares the key, or overrides it with other keys. */
     public static boolean isDeclared(ChangedDefault change, DeclaredCluster cluster, ClusterState state) {
         return change.isDeclaredIn(cluster)
                 || change.isOverruledBy(cluster.spec().settings(), members(cluster, state));
@@ -165,12 +165,12 @@ public final class ChangedDefaults {
                 .toList();
     }
 
-    /** Why an existing cluster does not get a default unasked. */
+    /** The reasons why an existing cluster must declare a key instead of getting its new default. */
     public static List<String> refusals(DeclaredCluster cluster, ClusterState state) {
         return refusals(cluster, state, change -> change.harm(cluster.spec().settings(), members(cluster, state)));
     }
 
-    /** The same for the clients that are connected now. */
+    /** The same, based on the connected clients. */
     public static List<String> refusals(DeclaredCluster cluster, ClusterState state, ConnectedClients clients) {
         return refusals(
                 cluster, state, change -> change.harmTo(clients, cluster.spec().settings()));

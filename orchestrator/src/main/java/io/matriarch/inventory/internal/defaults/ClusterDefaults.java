@@ -48,7 +48,7 @@ public final class ClusterDefaults {
     private final boolean hasData;
     private final boolean hasDefaults;
 
-    /** Readers remember their results by the identity of a value. */
+    /** Cached, because the readers memoize their results by a value's identity. */
     private final Map<String, Value> derived = new TreeMap<>();
 
     private ClusterDefaults(HostVariables primary, @Nullable ClusterState state, boolean creates, Findings findings) {

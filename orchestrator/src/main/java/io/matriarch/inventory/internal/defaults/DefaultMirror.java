@@ -20,7 +20,7 @@ final class DefaultMirror extends BackupDefault {
         return "false";
     }
 
-    /** The settings have the declared value. */
+    /** Always false, because a declared value is already in the settings. */
     @Override
     public boolean isDeclaredIn(DeclaredCluster cluster) {
         return false;

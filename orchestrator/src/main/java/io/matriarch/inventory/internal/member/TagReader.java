@@ -27,9 +27,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes an instance differ from others of its role: {@code pg_offline_query}, {@code pg_weight}, {@code pg_delay}, and {@code patroni_tags} with the
- * names that Patroni gives them. Whom a standby streams from is a member's name there, and an address in {@code pg_upstream}; one that is
- * nobody's is refused, for a cascade that silently falls back to the leader is found when the leader is overloaded.
+ * Reads an instance's {@code pg_offline_query}, {@code pg_weight}, {@code pg_delay} and {@code patroni_tags}. A
+ * cascading standby names its upstream in {@code replicatefrom}, or by address in {@code pg_upstream}. An unknown
+ * upstream is refused, because a silent fallback to the primary would be noticed only when the primary is overloaded.
  */
 public final class TagReader {
 
@@ -84,7 +84,7 @@ public final class TagReader {
     private Optional<Duration> delay(Identity member, Value value) {
         var wanted = interval(value);
         var counts = member.role().filter(DeclaredRole.DELAYED::equals).isPresent();
-        // On the primary of a standby cluster it is that one's.
+        // On the primary of a standby cluster, it delays the whole cluster.
         if (wanted.isPresent() && !counts && !isOfAStandbyCluster(member)) {
             reader.findings()
                     .key(
@@ -101,7 +101,7 @@ public final class TagReader {
                 && upstreamOf(member).isPresent();
     }
 
-    /** An interval as PostgreSQL reads its own; nothing where it is 0, which is what inventories have that list all variables. */
+    /** Parses an interval in PostgreSQL's syntax. Empty for 0, which inventories that list all variables have. */
     Optional<Duration> interval(Value value) {
         var length = reader.text(value, DELAY_RULE)
                 .map(DELAY::matcher)
@@ -280,7 +280,7 @@ public final class TagReader {
         reader.findings().adjusted(value, "%s has no effect: %s".formatted(what, why));
     }
 
-    /** One that somebody has made up; a slip in one that has a meaning is none. */
+    /** A custom tag. A misspelling of a known tag is refused. */
     private Optional<String> other(String name, Value value) {
         var plain = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
         var slip = TAGS.stream().anyMatch(tag -> tag.replace("_", "").equals(plain));
@@ -381,7 +381,7 @@ public final class TagReader {
         return Optional.of(name);
     }
 
-    /** Whom a member names, unless that is wrong, which is said where it is read. */
+    /** The upstream that a member names. An invalid name is reported when that member is read. */
     private Optional<InstanceId> named(Identity member, List<Identity> members) {
         var byName = tag(member, "replicatefrom").flatMap(TagReader::written);
         if (byName.isPresent()) {

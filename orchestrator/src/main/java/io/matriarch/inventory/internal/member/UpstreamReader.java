@@ -19,10 +19,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Standby clusters: whom {@code pg_upstream} of a declared primary names, and how that one lets them in. */
+/** Reads {@code pg_upstream} on the primary of a standby cluster, and adds the access rule that its upstream needs. */
 public final class UpstreamReader {
 
-    /** Of a replica it is about a cascade. */
+    /** On a replica, the key means cascading replication. */
     static final String RULE = "pg_upstream must be an address outside the cluster on a primary, such as 10.10.10.11 or"
             + " 10.10.10.11:5436, and the address of another member on a replica";
 
@@ -35,9 +35,9 @@ public final class UpstreamReader {
     }
 
     /**
-     * Of whom a cluster is a standby.
+     * The upstream, if this is a standby cluster.
      *
-     * @param usualPort where the address has none
+     * @param usualPort the port for an address that has none
      */
     public Optional<UpstreamSpec> read(Identity primary, List<Identity> members, int usualPort) {
         var upstream = TagReader.upstreamOf(primary)
@@ -70,7 +70,7 @@ public final class UpstreamReader {
                                 .isPresent());
     }
 
-    /** The same clusters, where each lets in those that are declared to be standbys of it. */
+    /** Adds to each cluster the access rules for its declared standby clusters. */
     public static SortedMap<ClusterName, DeclaredCluster> admitted(SortedMap<ClusterName, DeclaredCluster> clusters) {
         var all = new TreeMap<>(clusters);
         clusters.values().stream()
@@ -86,7 +86,7 @@ public final class UpstreamReader {
         return all;
     }
 
-    /** The roles come with the copy. */
+    /** A standby cluster gets its roles from its upstream. */
     private static DeclaredCluster streamingAs(ClusterSpec owner, DeclaredCluster copy) {
         var role = owner.settings().inside().replicationRole();
         var settings = copy.spec().settings();

@@ -34,7 +34,7 @@ public final class SitePairs {
         this.findings = findings;
     }
 
-    /** The same clusters, where each site has the name and the hosts of the other. */
+    /** Adds to each site the name and the hosts of the other. */
     public static SortedMap<ClusterName, DeclaredCluster> joined(
             SortedMap<ClusterName, DeclaredCluster> clusters, Findings findings) {
         var pairs = new SitePairs(clusters, findings);
@@ -79,7 +79,10 @@ public final class SitePairs {
         clusters.put(other, Declarations.with(second, towards(second.spec().settings(), first.spec())));
     }
 
-    /** The link is not weaker in the other direction; but a root certificate is a file on the other site's hosts. */
+    /**
+     * Uses the peer's sslmode for the reverse direction too. Its root certificate is a file on the peer's hosts, so a
+     * mode that needs it becomes require.
+     */
     private static ClusterSettings towards(ClusterSettings settings, ClusterSpec peer) {
         var joined = SitePair.joining(settings, peer);
         var named = new TreeMap<>(joined.named().orElseThrow());
@@ -136,7 +139,7 @@ public final class SitePairs {
         return Objects.requireNonNull(clusters.get(name));
     }
 
-    /** The inventory with the direction that is on record. */
+    /** Replaces the declared direction of replication with the recorded one. */
     public static Inventory inForce(Inventory inventory, Map<ClusterName, ClusterState> current) {
         var clusters = new TreeMap<ClusterName, DeclaredCluster>();
         var notices = new ArrayList<>(inventory.notices());

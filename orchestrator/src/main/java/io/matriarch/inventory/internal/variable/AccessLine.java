@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * One line of pg_hba.conf as somebody wrote it. Stricter than PostgreSQL: a server does not start with a line that it does not
- * understand, so that only what every version understands passes.
+ * Parses a literal line of pg_hba.conf. It accepts only what all supported versions accept, because a server does not
+ * start with an invalid line.
  *
  * @see <a href="https://www.postgresql.org/docs/15/auth-pg-hba-conf.html">pg_hba.conf</a>
  */
@@ -113,7 +113,7 @@ public final class AccessLine {
         }
     }
 
-    /** An address with the length of its prefix; or what PostgreSQL knows by name, or a host's name. */
+    /** A CIDR address, a keyword such as {@code samenet}, or a host name. */
     static boolean isNetwork(String text) {
         var slash = text.indexOf('/');
         if (slash < 0) {
@@ -134,7 +134,7 @@ public final class AccessLine {
                 && !address.equals(Line.MEMBERS);
     }
 
-    /** The network of one address, or the network that it is. */
+    /** The text in CIDR notation, if it is an address or a network. */
     public static Optional<String> network(String text) {
         var network = isAddress(text) ? text + (text.contains(":") ? "/128" : "/32") : text;
         return network.contains("/") && isNetwork(network) ? Optional.of(network) : Optional.empty();

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** All that is found wrong or worth a word while one inventory is read. What many hosts inherit is said once. */
+/** Collects the errors and notices of one inventory. A value that many hosts inherit is reported once. */
 public final class Findings {
 
     private static final int MOST_ERRORS = 1_000;
@@ -44,7 +44,7 @@ public final class Findings {
         this.file = file;
     }
 
-    /** The value there is not what it should be; of several rules that it breaks the first is said. */
+    /** Reports an invalid value. Only the first error of each value is kept. */
     public void error(Value value, String rule) {
         if (faulty.size() <= MOST_ERRORS && faulty.add(value.path())) {
             error(value.path(), value.line(), shown(value), rule);
@@ -60,14 +60,14 @@ public final class Findings {
         }
     }
 
-    /** A value was taken in another sense, or another was preferred. */
+    /** Reports that a value was reinterpreted or overridden. */
     public void adjusted(Value value, String sentence) {
         if (notices.size() < MOST_NOTICES) {
             notices.add(new InventoryNotice(Kind.ADJUSTED, value.path(), value.line(), sentence));
         }
     }
 
-    /** A key nobody acts on; said once for each key, with the number of its places. */
+    /** Reports an ignored key once, with the number of its occurrences. */
     public void key(Kind kind, String key, Value value, Supplier<String> sentence) {
         key(key, value, () -> new InventoryNotice(kind, value.path(), value.line(), sentence.get()));
     }
@@ -94,7 +94,7 @@ public final class Findings {
         return budget;
     }
 
-    /** Whether a difference between these two would be news: many hosts may inherit both, and they may be large. */
+    /** Whether these two have not been compared yet. Many hosts may inherit both, and they may be large. */
     boolean isFirstComparison(Value one, Value other) {
         var pair = List.of(one, other);
         return notices.size() < MOST_NOTICES

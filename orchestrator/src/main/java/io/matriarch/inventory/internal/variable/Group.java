@@ -9,7 +9,7 @@ import java.util.TreeSet;
  *
  * @param path where it is mentioned first
  * @param variables what its hosts inherit
- * @param hosts what stands beside each host in this group, by the host's name
+ * @param hosts the hosts that this group lists, by name
  * @param children names of groups whose hosts belong to this one too
  */
 public record Group(
@@ -29,9 +29,9 @@ public record Group(
     /**
      * A host in a group.
      *
-     * @param host its name: an IP address wherever that matters
+     * @param host its name or IP address
      * @param where the place of the host in the group
-     * @param variables what stands beside it
+     * @param variables the variables that are declared on the host in this group
      */
     public record Membership(String host, String group, Value where, Map<String, Value> variables) {}
 }

@@ -16,11 +16,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which group is inside which, and what a host inherits: Ansible's rules. What stands beside the host wins over its groups,
- * a group over those around it, and all of them over {@code all}; among groups of one depth the last in alphabetical order
- * wins.
+ * The nesting of groups, and variable precedence by Ansible's rules: a host wins over its groups, a group over its
+ * parents, and all of them over {@code all}. Among groups of the same depth, the last in alphabetical order wins.
  *
- * @see <a href="https://docs.ansible.com/ansible/latest/inventory_guide/intro_inventory.html#how-variables-are-merged">How
+ * @see <a
+ *     href="https://docs.ansible.com/ansible/latest/inventory_guide/intro_inventory.html#how-variables-are-merged">How
  *     variables are merged</a>
  */
 public final class GroupGraph {
@@ -65,7 +65,10 @@ public final class GroupGraph {
         return whole ? Optional.of(graph) : Optional.empty();
     }
 
-    /** Depths from {@code all} down: a group's is known once those of all groups around it are, on a cycle it never is. */
+    /**
+     * Computes depths from {@code all} down. A group's depth needs those of all its parents, so a group on a cycle gets
+     * none.
+     */
     private void measure() {
         var waiting = new TreeMap<String, Integer>();
         parents.forEach((child, around) -> waiting.put(child, around.size()));
@@ -112,7 +115,7 @@ public final class GroupGraph {
         return hosts;
     }
 
-    /** The group and all groups around it, the outermost first, {@code all} before every other. */
+    /** The group and its ancestors, starting with {@code all}. */
     List<Group> lineage(String name) {
         var known = lineages.get(name);
         if (known != null) {
@@ -126,7 +129,7 @@ public final class GroupGraph {
         return lineage;
     }
 
-    /** Every group that a host with these memberships is in, the least binding first. */
+    /** All groups of a host with these memberships, the lowest precedence first. */
     List<Group> groupsOf(List<Membership> memberships) {
         var names = new LinkedHashSet<String>();
         memberships.forEach(membership -> lineage(membership.group()).forEach(group -> names.add(group.name())));
@@ -139,12 +142,12 @@ public final class GroupGraph {
                 && lineage(inner).stream().anyMatch(group -> group.name().equals(outer));
     }
 
-    /** Whether neither is inside the other and nothing but the alphabet puts one before the other. */
+    /** Whether two groups have the same depth, so that only their names decide the precedence. */
     boolean areRivals(String a, String b) {
         return !a.equals(b) && depth(a) == depth(b);
     }
 
-    /** The variable as the innermost group around a membership has it, leaving out {@code all}. */
+    /** The variable's value in the innermost group of a membership that has it, ignoring {@code all}. */
     Optional<Value> inheritedBy(Membership membership, String variable) {
         return lineage(membership.group()).reversed().stream()
                 .filter(group -> !group.name().equals(Group.ALL))
@@ -171,7 +174,7 @@ public final class GroupGraph {
         return Objects.requireNonNull(groups.get(name), name);
     }
 
-    /** How many groups are around it on the longest way to {@code all}. */
+    /** The length of the longest path to {@code all}. */
     private int depth(String name) {
         return depths.getOrDefault(name, 0);
     }

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The document to groups: {@code all.children.<group>.{hosts, vars, children}}, groups in groups, and groups beside {@code all}. */
+/**
+ * Reads the groups of a document: {@code all.children.<group>.{hosts, vars, children}}, nested groups, and top-level
+ * groups other than {@code all}.
+ */
 public final class GroupReader {
 
     private static final List<String> PARTS = List.of("hosts", "vars", "children");
@@ -26,7 +29,7 @@ public final class GroupReader {
         this.reader = reader;
     }
 
-    /** The groups of a document, by name; findings tell whether they are whole. */
+    /** The groups by name. They are incomplete if the findings have errors. */
     public static Map<String, Group> read(YamlNode root, TypedReader reader) {
         var groups = new GroupReader(reader);
         groups.readRoot(root);

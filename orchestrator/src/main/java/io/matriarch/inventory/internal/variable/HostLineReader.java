@@ -7,10 +7,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Names of hosts that the inventory declares beside its clusters, wherever it does so: whoever asks DNS is no host of one group. */
+/** Reads the additional DNS records of an inventory. They apply to all clusters, whichever group declares them. */
 public final class HostLineReader {
 
-    /** For all nodes; the distribution writes them to /etc/hosts. */
+    /** The keys that Pigsty writes to /etc/hosts on all nodes. */
     static final List<String> OF_NODES = List.of("node_default_etc_hosts", "node_etc_hosts");
 
     static final String OF_DNS = "dns_records";
@@ -46,7 +46,7 @@ public final class HostLineReader {
         return keys;
     }
 
-    /** A comment may stand behind it, or alone. */
+    /** A line may end in a comment, or be only a comment. */
     private Optional<HostLine> line(Value item, HostVariables host) {
         var text = reader.text(item, RULE).map(all -> all.split("#", 2)[0].strip());
         if (text.isEmpty() || text.get().isEmpty()) {

@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A host with everything that holds for it after inheritance.
+ * A host with its variables after inheritance.
  *
  * @param host its name
  * @param memberships every group that names it, in the order of the file
- * @param shadowed what its groups say of variables that it has a value of its own for
+ * @param shadowed the inherited values that the host's own variables override
  */
 public record HostVariables(
         String host,
@@ -40,7 +40,7 @@ public record HostVariables(
         return Optional.ofNullable(variables.get(variable));
     }
 
-    /** The same host without values of its own for {@code names}: they are as its groups have them. */
+    /** This host with the inherited values for {@code names} instead of its own. */
     public HostVariables asInherited(List<String> names) {
         var inherited = new TreeMap<>(variables);
         names.stream().filter(this::isOwn).forEach(name -> {
@@ -60,12 +60,12 @@ public record HostVariables(
         return memberships.getFirst().where();
     }
 
-    /** Its name as a value of its own, so that a finding shows it. */
+    /** The host's name as a {@link Value}, so that a finding can show it. */
     public Value name() {
         return new Value(where().path(), new Scalar(Kind.STRING, host, where().line()));
     }
 
-    /** Merges what the host inherits; a preference that rests on nothing but order is said aloud. */
+    /** Merges the inherited variables, with a notice where only the order of groups decides. */
     static HostVariables of(String host, List<Membership> memberships, GroupGraph graph, Findings findings) {
         var variables = new TreeMap<String, Value>();
         var givers = new LinkedHashMap<String, String>();
@@ -137,7 +137,7 @@ public record HostVariables(
         return all;
     }
 
-    /** The same after {@code change}, which is also made to what the host's own variables hide. */
+    /** Applies {@code change} to the variables, and to the inherited values that they override. */
     public HostVariables changed(Consumer<Map<String, Value>> change) {
         var own = new TreeMap<>(variables);
         var inherited = new TreeMap<>(variables);

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Who a PostgreSQL host is: {@code pg_cluster}, {@code pg_seq} and {@code pg_role}. A part that is missing or wrong is absent
- * here, and the findings say why.
+ * A PostgreSQL host's {@code pg_cluster}, {@code pg_seq} and {@code pg_role}. A missing or invalid part is empty here,
+ * and reported to the findings.
  */
 public record Identity(
         HostVariables host,
@@ -49,7 +49,6 @@ public record Identity(
                 required(host, "pg_role", ROLE_RULE, reader.findings()).flatMap(value -> role(value, reader)));
     }
 
-    /** Its name. */
     public Optional<InstanceId> id() {
         return cluster.flatMap(name -> seq.map(name::instance));
     }
@@ -83,10 +82,7 @@ public record Identity(
         });
     }
 
-    /**
-     * Each group that names a host may put it in a cluster, by what stands beside the host there or by what the group has.
-     * Where two of them name different clusters, inheritance would silently prefer one; but nobody meant that.
-     */
+    /** Refuses a host whose groups put it into different clusters. Inheritance would silently choose one of them. */
     private static void refuseTwoClusters(HostVariables host, GroupGraph graph, Findings findings) {
         var claims = new ArrayList<Value>();
         for (var membership : host.memberships()) {
@@ -110,7 +106,7 @@ public record Identity(
         if (own.isPresent()) {
             return own;
         }
-        // A group around another one of the host's is overridden by that one, which is how inheritance is meant.
+        // A child group may override the cluster of its parent.
         var overridden = all.stream()
                 .anyMatch(other -> graph.isInside(other.group(), membership.group())
                         && (other.variables().containsKey("pg_cluster")

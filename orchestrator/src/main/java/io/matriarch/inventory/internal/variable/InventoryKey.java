@@ -12,7 +12,7 @@ import java.util.function.Function;
  * @param meaning one sentence for the reference
  * @param shown its value in the plan's diff; empty for a key that is compared item by item, or as part of another
  * @param compared in scope CLUSTER: what a host is compared with the primary by, for a notice
- * @param fixed whether it cannot be changed once the cluster is built
+ * @param fixed whether it cannot be changed after the cluster is created
  */
 public record InventoryKey(
         String name,
@@ -27,7 +27,7 @@ public record InventoryKey(
     public enum Scope {
         /** Hosts of a cluster that differ are an error. */
         SAME_ON_ALL_HOSTS,
-        /** The value of the declared primary counts. */
+        /** The declared primary's value is used. */
         CLUSTER,
         /** A cluster's setting that a host may override. */
         CLUSTER_OR_HOST,

@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Which names an inventory may use, and who acts on them. */
+/** Classifies inventory keys as supported, unsupported, of another module, or unknown. */
 public final class KnownKeys {
 
-    /** From which the settings of a cluster are read. */
+    /** The keys that a cluster's settings are read from. */
     public static final List<String> OF_CLUSTER =
             InventoryKeys.names(Scope.SAME_ON_ALL_HOSTS, Scope.CLUSTER, Scope.CLUSTER_OR_HOST);
 
     private static final TreeSet<String> ACTED_ON = new TreeSet<>(InventoryKeys.names(Scope.values()));
 
-    /** Known in the PGSQL module, and for later. Those whose value has a type that is worth checking are in LaterKeys. */
+    /** Unsupported keys of Pigsty's PGSQL module. {@code LaterKeys} checks the types of some. */
     private static final TreeSet<String> LATER = new TreeSet<>(
             """
             pg_shard pg_group pg_mode pg_instances pg_rto_plan
@@ -43,7 +43,7 @@ public final class KnownKeys {
 
     private static final String SUPERUSER = "pg_dbsu";
 
-    /** What the variables of the distribution's other modules, and Ansible's own, begin with. */
+    /** Prefixes of the variables of Ansible and of Pigsty's other modules. */
     private static final List<String> OTHER_MODULES =
             """
             alertmanager ansible blackbox ca cache cert certbot claude code codex dns docker etcd exporter ferret gp grafana haproxy
@@ -60,7 +60,7 @@ public final class KnownKeys {
         return ACTED_ON.contains(key);
     }
 
-    /** Says what becomes of a variable, unless it is acted on, or says what is so anyway. */
+    /** Adds a notice for a key that is not supported, unless its value matches what Matriarch does anyway. */
     public static void report(String key, Value value, Findings findings) {
         if (isActedOn(key) || isSoAnyway(key, value) || IgnoredKeys.isHarmless(key, value.node())) {
             return;

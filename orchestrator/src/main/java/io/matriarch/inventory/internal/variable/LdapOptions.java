@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * What follows {@code ldap} in a line of pg_hba.conf. A line that PostgreSQL does not take keeps a server from starting, so it has to be
- * whole. {@link LdapPassword} has taken the password out before.
+ * Validates the options after {@code ldap} in a line of pg_hba.conf, because a server does not start with an invalid
+ * line. {@link LdapPassword} has already removed the password.
  *
  * @see <a href="https://www.postgresql.org/docs/15/auth-ldap.html">LDAP authentication</a>
  */
 final class LdapOptions {
 
-    /** A user's name between the two is who logs in. */
+    /** Options of the simple bind mode. */
     private static final List<String> OF_A_BIND = List.of("ldapprefix", "ldapsuffix");
 
-    /** The user is looked for, and then logs in as who was found. */
+    /** Options of the search+bind mode. */
     private static final List<String> OF_A_SEARCH =
             List.of("ldapbasedn", "ldapsearchattribute", "ldapsearchfilter", "ldapbinddn");
 
@@ -24,7 +24,7 @@ final class LdapOptions {
 
     private LdapOptions() {}
 
-    /** Whether PostgreSQL knows what to do with these. */
+    /** Whether PostgreSQL accepts this combination. */
     static boolean areWhole(List<String> options) {
         var values = new TreeMap<String, String>();
         for (var option : options) {

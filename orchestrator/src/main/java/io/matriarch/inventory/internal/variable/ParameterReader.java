@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** {@code pg_parameters}: settings of PostgreSQL by name, as they shall stand in its configuration. */
+/** Reads {@code pg_parameters}, with each value as it is written to postgresql.conf. */
 public final class ParameterReader {
 
     private static final String VALUE_RULE = "a parameter value must be a scalar on one line";

@@ -13,12 +13,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a user or a database says of the pooler: whether it is behind it, and how many connections it gets. */
+/** Reads the PgBouncer fields of a user or a database. */
 public final class PoolFields {
 
     public static final List<String> OF_USERS = List.of("pgbouncer", "pool_mode", "pool_connlimit");
 
-    /** With the names of older versions of the distribution. */
+    /** Includes the field names of older versions of Pigsty. */
     public static final List<String> OF_DATABASES = List.of(
             "pgbouncer",
             "pool_mode",
@@ -34,7 +34,7 @@ public final class PoolFields {
 
     private static final String CONSOLE = "pgbouncer";
 
-    /** Of PgBouncer 1.18, in which a double quote counts twice. */
+    /** The limit of PgBouncer 1.18, in which a double quote counts twice. */
     private static final int LONGEST_PASSWORD_BYTES = 2047;
 
     private final TypedReader reader;
@@ -45,7 +45,7 @@ public final class PoolFields {
         this.fields = fields;
     }
 
-    /** Absent where it is not behind the pooler. */
+    /** Empty if PgBouncer does not serve the database. */
     public Optional<PooledUser> user(RoleName name, Secret password) {
         var user = new PooledUser(name, mode(), number("pool_connlimit"));
         return isPooled(user.mode().isEmpty() && user.most().isEmpty() ? "" : name.value())
@@ -55,9 +55,9 @@ public final class PoolFields {
     }
 
     /**
-     * Absent where it is not behind the pooler.
+     * Empty if PgBouncer does not serve the database.
      *
-     * @param users who may use the pooler, and so log in to ask for the passwords of others
+     * @param users the roles that may use PgBouncer, and so may be its {@code auth_user}
      */
     public Optional<PooledDatabase> database(DatabaseName name, List<RoleName> users) {
         var database = new PooledDatabase(
@@ -98,7 +98,7 @@ public final class PoolFields {
                 .flatMap(name -> users.contains(name) ? Optional.of(name) : reader.refuse(at, rule));
     }
 
-    /** @param named what PgBouncer would have to write at the beginning of a line; empty for nothing */
+    /** @param named the name that would start a line in pgbouncer.ini; empty if there is no such line */
     private boolean isPooled(String named) {
         if (!fields.flag("pgbouncer", true)) {
             return false;
@@ -121,7 +121,7 @@ public final class PoolFields {
         return reader.named(at, MODE_RULE, text -> PoolMode.valueOf(text.toUpperCase(Locale.ROOT)));
     }
 
-    /** The first of these that is there; -1 stands for the pooler's default. */
+    /** The first of these fields that is set; -1 means PgBouncer's default. */
     private Optional<Integer> number(String... names) {
         return Stream.of(names)
                 .flatMap(name -> fields.get(name).stream())

@@ -1,6 +1,9 @@
 package io.matriarch.inventory.internal.variable;
 
-/** Bounds what inheritance multiplies: a small file can give each of many hosts many groups, or a long list. Lives while one inventory is read. */
+/**
+ * Limits the work of reading one inventory. Through inheritance, a small file can give many hosts many groups or long
+ * lists.
+ */
 public final class ReadingBudget {
 
     private static final int MOST_INHERITED = 5_000_000;

@@ -12,10 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/**
- * The fields of one user or database. A field without a value counts as absent, as it does for the scripts of the
- * distribution.
- */
+/** The fields of one user, database or similar mapping. As in Pigsty, a null field counts as absent. */
 public final class RecordFields {
 
     private final TypedReader reader;
@@ -31,7 +28,7 @@ public final class RecordFields {
     /**
      * Opens a record.
      *
-     * @param list the variable it stands in, such as {@code pg_users}, for the notices on fields nobody acts on
+     * @param list the key that contains it, such as {@code pg_users}, for notices on ignored fields
      */
     public static Optional<RecordFields> of(
             TypedReader reader, Value value, String list, List<String> actedOn, List<String> later) {
@@ -45,7 +42,7 @@ public final class RecordFields {
         return Optional.of(open(reader, value, mapping, list, actedOn, later));
     }
 
-    /** Opens a record whose name stands before it. */
+    /** Opens a record that needs no field {@code name}. */
     public static Optional<RecordFields> ofNamed(
             TypedReader reader, Value value, String list, List<String> actedOn, List<String> later) {
         return value.node() instanceof Mapping mapping
@@ -110,7 +107,7 @@ public final class RecordFields {
         return mapping.get(field).map(node -> value.field(field, node)).filter(at -> !TypedReader.isNull(at));
     }
 
-    /** The same, where empty text counts as absent, too. */
+    /** Like {@link #get}, but empty text also counts as absent. */
     public Optional<Value> given(String field) {
         return get(field).filter(at -> at.text().filter(String::isEmpty).isEmpty());
     }
@@ -123,7 +120,7 @@ public final class RecordFields {
         return get(field).flatMap(at -> reader.text(at, field + " must be a string"));
     }
 
-    /** A word of SQL that is no quoted name: an encoding, a locale. */
+    /** An unquoted SQL word, such as an encoding or a locale. */
     public Optional<String> word(String field) {
         var rule = field + " must contain only letters, digits and . _ @ -";
         return given(field)
@@ -150,9 +147,9 @@ public final class RecordFields {
     }
 
     /**
-     * The name of an item that is written as text, or as a mapping with a name and more.
+     * The name of an item that is either a string or a mapping with {@code name}.
      *
-     * @param actedOn what else of such a mapping counts
+     * @param actedOn the mapping's other supported fields
      */
     public static Optional<Value> nameOf(TypedReader reader, Value item, String list, String... actedOn) {
         if (!(item.node() instanceof Mapping fields)) {
@@ -175,7 +172,7 @@ public final class RecordFields {
                         item, "each item of %s must be a name, or a mapping with a name".formatted(list)));
     }
 
-    /** Whether an item that is written as text, or as a mapping with a name and more, is to be there. */
+    /** Whether an item, either a string or a mapping, is declared present. */
     public static boolean isWanted(TypedReader reader, Value item) {
         if (!(item.node() instanceof Mapping fields)) {
             return true;
@@ -192,7 +189,7 @@ public final class RecordFields {
                 .orElse(true);
     }
 
-    /** A flag of an item that is written as text, or as a mapping with a name and more. */
+    /** A boolean field of an item; empty if the item is a string. */
     public static Optional<Boolean> flagOf(TypedReader reader, Value item, String field) {
         return item.node() instanceof Mapping fields
                 ? fields.get(field)
@@ -202,7 +199,7 @@ public final class RecordFields {
                 : Optional.empty();
     }
 
-    /** Whether {@code state} wants it to be there. */
+    /** Whether {@code state} declares it present. */
     public boolean isWanted(String what) {
         var state = get("state");
         var word = state.flatMap(at -> reader.text(at, "state must be create or absent"))

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Values as the types they should have, by the senses that Ansible gives them. A value of another type is an error in the
- * findings and absent here.
+ * Reads values with their expected types, by Ansible's rules. A value of another type is reported to the findings, and
+ * read as empty.
  */
 public final class TypedReader {
 
@@ -29,9 +29,7 @@ public final class TypedReader {
     private final SecretSource secrets;
     private final HostAddresses addresses;
 
-    /**
-     * @param files that came along with the inventory, by the names that it has for them
-     */
+    /** @param files the files that were sent with the inventory, by name */
     public TypedReader(Findings findings, Map<String, String> files, SecretSource secrets, HostAddresses addresses) {
         this.addresses = addresses;
         this.secrets = secrets;
@@ -47,7 +45,7 @@ public final class TypedReader {
         return findings;
     }
 
-    /** An integer of {@code least} to {@code most}; the text of one is taken for it, with a notice. */
+    /** An integer from {@code least} to {@code most}. A quoted integer is accepted with a notice. */
     public Optional<Long> integer(Value value, long least, long most, String rule) {
         var number = scalar(value, rule).flatMap(scalar -> number(value, scalar));
         if (number.filter(n -> n >= least && n <= most).isEmpty()) {
@@ -95,8 +93,8 @@ public final class TypedReader {
     }
 
     /**
-     * Text. What YAML takes for something else is refused unless it reads the same either way: of {@code password: 0123} or
-     * {@code password: yes} nobody can say which password was meant.
+     * A string. Other YAML types are refused unless their text is unambiguous, which {@code password: 0123} and {@code
+     * password: yes} are not.
      */
     public Optional<String> text(Value value, String rule) {
         var scalar = scalar(value, rule);
@@ -159,7 +157,7 @@ public final class TypedReader {
                 : Optional.of(text);
     }
 
-    /** The text of the file of that name; where it did not come along, {@code without} is what people are told. */
+    /** The contents of the named file. If it was not sent, {@code without} is added as a notice. */
     public Optional<String> file(Value value, String rule, String without) {
         var name = text(value, rule);
         var file = name.map(files::get);
@@ -169,7 +167,7 @@ public final class TypedReader {
         return file;
     }
 
-    /** Text that is made into something by a constructor whose exception carries the rule. */
+    /** Converts a string with {@code constructor}, and reports {@code rule} if that throws. */
     public <T> Optional<T> named(Value value, String rule, Function<String, T> constructor) {
         return text(value, rule).flatMap(text -> {
             try {

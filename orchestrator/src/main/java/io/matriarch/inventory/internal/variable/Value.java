@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value and where it stands. Two of them are equal only when they are the same place, which makes comparing what hundreds
- * of hosts inherit from one group cheap.
+ * A YAML value and its path. Equality is identity, which makes it cheap to compare what hundreds of hosts inherit from
+ * one group.
  */
 public final class Value {
 
@@ -19,7 +19,7 @@ public final class Value {
 
     private final String name;
 
-    /** In a list; -1 elsewhere. */
+    /** The position in a list; -1 elsewhere. */
     private final int index;
 
     private final YamlNode node;
@@ -73,7 +73,7 @@ public final class Value {
         return new Value(this, "", index, child);
     }
 
-    /** The text, when that is what it is. */
+    /** Empty unless the value is a string. */
     public Optional<String> text() {
         return node instanceof Scalar scalar && scalar.kind() == Kind.STRING
                 ? Optional.of(scalar.text())

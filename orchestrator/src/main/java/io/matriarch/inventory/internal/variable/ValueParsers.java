@@ -33,7 +33,7 @@ public final class ValueParsers {
                 .map(Duration::ofSeconds);
     }
 
-    /** Newer versions of the distribution have words; each stands for the ttl that the number meant before, in seconds. */
+    /** Newer versions of Pigsty use these words. Each maps to the TTL that it stands for, in seconds. */
     private static Optional<Long> rtoWord(String word) {
         return switch (word.toLowerCase(Locale.ROOT)) {
             case "fast" -> Optional.of(20L);
