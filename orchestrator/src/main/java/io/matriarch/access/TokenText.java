@@ -1,5 +1,6 @@
 package io.matriarch.access;
 
+import com.google.common.hash.Hashing;
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.agent.Secret;
 import java.nio.charset.StandardCharsets;
@@ -52,12 +53,7 @@ public final class TokenText {
 
     /** SHA-256 in hex. Random tokens of this length need neither a salt nor a slow hash. */
     public static String hash(String text) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
-        }
+        return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString();
     }
 
     /** For text into which a token may have been pasted by mistake. */

@@ -111,6 +111,7 @@ final class ConfigReader {
                 .orElse(data.resolve("admin.token"));
     }
 
+    /** An unreadable file is no error here: only the server needs the token, and it reports the cause. */
     private static Optional<Secret> tokenIn(Path file) {
         try {
             return Optional.of(new TokenFile(file).read());

@@ -46,9 +46,7 @@ final class DetailResource {
     }
 
     private CompletionStage<HttpResponse> instances(Call call) {
-        var cluster = call.allowing().cluster();
-        return gateway.view(cluster)
-                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)))
+        return call.allowing().view(gateway)
                 .thenApply(view -> Answers.json(200, InstanceBody.all(view)));
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.http;
 
+import io.matriarch.http.internal.inventory.ApplyPorts;
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.Materializer;
@@ -92,12 +93,14 @@ public final class HttpApi implements AutoCloseable {
     private static List<Route> routes(HttpPorts ports, Journal journal, Metrics metrics, JournalResource backups) {
         var secrets = new DeclaredSecrets(ports.secrets(), journal, SecureChance.system());
         var placements = new Placements(ports.gateway(), journal, new HostAliases(InetAddress::getAllByName));
+        var apply = new ApplyPorts(
+                ports.gateway(), ports.etcd(), ports.etcdChanges(), ports.handovers(), ports.repositories(), ports.clock());
         var routes = new ArrayList<Route>();
         routes.addAll(new ProbeResource(ports.ready()).routes());
         routes.addAll(metrics.routes());
         routes.addAll(new ClusterResource(ports.gateway()).routes());
-        routes.addAll(new ApplyResource(ports, journal, secrets, placements).routes());
-        routes.addAll(new HandoverResource(ports, journal, secrets, placements).routes());
+        routes.addAll(new ApplyResource(apply, journal, secrets, placements).routes());
+        routes.addAll(new HandoverResource(apply, journal, secrets, placements).routes());
         routes.addAll(new CommandResource(ports.gateway()).routes(placements));
         routes.addAll(new MaintenanceResource(ports.gateway(), ports.clock()).routes());
         routes.addAll(MajorUpgradeResource.routes(ports.gateway()));
@@ -154,11 +157,11 @@ public final class HttpApi implements AutoCloseable {
                     max-header-value-length = 30k
                     # Each route has its own limit.
                     max-content-length = infinite
-                    error-handler = "io.matriarch.http.ProblemParsingErrorHandler"
+                    error-handler = "%s"
                     illegal-header-warnings = off
                   }
                 }
-                """);
+                """.formatted(ProblemParsingErrorHandler.class.getName()));
         return ServerSettings.create(ours.withFallback(system.settings().config()));
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.http;
 
+import com.google.common.hash.Hashing;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpResponse;
@@ -188,17 +189,13 @@ final class IdempotentAnswers {
     }
 
     private static String fingerprint(Call call) {
-        try {
-            var digest = MessageDigest.getInstance("SHA-256");
-            digest.update("%s %s "
-                    .formatted(call.request().method().name(), call.path())
-                    .getBytes(StandardCharsets.UTF_8));
-            digest.update(call.request().getUri().rawQueryString().orElse("").getBytes(StandardCharsets.UTF_8));
-            digest.update((byte) 0);
-            digest.update(call.body().toArrayUnsafe());
-            return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
-        }
+        return Hashing.sha256()
+                .newHasher()
+                .putString("%s %s ".formatted(call.request().method().name(), call.path()), StandardCharsets.UTF_8)
+                .putString(call.request().getUri().rawQueryString().orElse(""), StandardCharsets.UTF_8)
+                .putByte((byte) 0)
+                .putBytes(call.body().toArrayUnsafe())
+                .hash()
+                .toString();
     }
 }

@@ -1,8 +1,9 @@
 package io.matriarch.http;
 
+import io.matriarch.http.internal.route.Route;
 import java.time.Duration;
 
-/** The limits of one server, as docs/access.md states them. Those on a body are in its {@link io.matriarch.http.internal.route.Route}. */
+/** The limits of one server, as docs/access.md states them. Those on a body are in its {@link Route}. */
 final class Limits {
 
     /** Connections that have not shown a valid token. */

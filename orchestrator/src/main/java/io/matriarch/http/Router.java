@@ -209,7 +209,7 @@ final class Router {
         return switch (failure) {
             case Rejection r ->
                 r.withItsHeaders(Answers.problem(
-                        r.fault().at(path, r.detail(), r.violations()).with(r.condition())));
+                        r.fault().at(path, r.detail(), r.violations()).withCondition(r.condition())));
             case ClusterUnavailableException unsent ->
                 Answers.problem(Fault.NOT_READY.at(path, String.valueOf(unsent.getMessage()), List.of()));
             case JournalException journal

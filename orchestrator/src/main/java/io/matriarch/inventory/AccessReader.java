@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 final class AccessReader {
 
-    private static final List<String> FIELDS = List.of("title", "role", "order", "rules", "user", "db", "addr", "auth");
+    static final List<String> FIELDS = List.of("title", "role", "order", "rules", "user", "db", "addr", "auth");
 
     /** The order of a rule that declares none. */
     private static final long LAST = 1000;
@@ -109,7 +109,7 @@ final class AccessReader {
                 .flatMap(Optional::stream)
                 .flatMap(value -> reader.list(value, "must be a list of rules").stream())
                 .flatMap(item -> rule(item, ofPooler).stream())
-                .sorted(Comparator.comparing(Ordered::order))
+                .sorted(Comparator.comparingLong(Ordered::order))
                 .map(Ordered::rule)
                 .toList();
         if (defaults.isPresent() || declaredIntranet().isEmpty()) {
@@ -256,7 +256,7 @@ final class AccessReader {
                             Optional.of(network),
                             method.get())));
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     private String names(RecordFields rule, String field) {

@@ -161,7 +161,7 @@ public record ApplyPlan(List<PlanStep> steps) {
         state.instances().keySet().stream()
                 .filter(id -> declared.instance(id).isEmpty())
                 .forEach(id -> steps.add(new KeepUndeclared(id)));
-        return steps;
+        return List.copyOf(steps);
     }
 
     /** The settings of each existing instance after the apply. */

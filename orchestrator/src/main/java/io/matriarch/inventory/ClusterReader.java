@@ -178,7 +178,7 @@ final class ClusterReader {
                         ownPasswords.orElseThrow(),
                         declared.backupSecrets(),
                         declared.baselines(),
-                        variables))
+                        variables, Optional.empty()))
                 .map(read -> withDefaults(read, primary.get(), members))
                 .map(read -> new RestLogin(reader).addTo(read, primary.get().host()))
                 .map(new AdoptedSettings(reader.findings(), primary.get().host())::addTo);

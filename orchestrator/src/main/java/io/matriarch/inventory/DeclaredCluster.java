@@ -37,17 +37,6 @@ public record DeclaredCluster(
         Optional<Secret> restPassword)
         implements DeclaredClusterBuilder.With {
 
-    /** Without credentials for the REST API. */
-    public DeclaredCluster(
-            ClusterSpec spec,
-            SortedMap<RoleName, Secret> passwords,
-            SortedMap<String, Secret> ownPasswords,
-            BackupSecrets backupSecrets,
-            SortedMap<DatabaseName, Secret> baselines,
-            SortedMap<InstanceId, SortedMap<String, YamlNode>> variables) {
-        this(spec, passwords, ownPasswords, backupSecrets, baselines, variables, Optional.empty());
-    }
-
     public DeclaredCluster {
         passwords = Collections.unmodifiableSortedMap(new TreeMap<>(passwords));
         ownPasswords = Collections.unmodifiableSortedMap(new TreeMap<>(ownPasswords));

@@ -1,5 +1,6 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.internal.variable.HostAddresses;
 import io.matriarch.inventory.ServiceReader.Destinations;
 import io.matriarch.inventory.internal.variable.HostVariables;
 import io.matriarch.inventory.internal.variable.InventoryKeys;
@@ -171,19 +172,10 @@ final class PeripheryReader {
             case "vip" -> hasVirtualAddress ? Optional.of(DnsSpec.USUAL) : reader.refuse(at, rule);
             case "primary" -> Optional.of(new DnsSpec("", Target.LEADER, Optional.empty()));
             case "none" -> Optional.of(new DnsSpec("", Target.NOWHERE, Optional.empty()));
-            default ->
-                address(reader.addresses().resolved(at, text, rule))
+            default -> HostAddresses.literal(reader.addresses().resolved(at, text, rule))
                         .map(fixed -> new DnsSpec("", Target.FIXED, Optional.of(fixed)))
                         .or(() -> reader.refuse(at, rule));
         });
-    }
-
-    private static Optional<NodeAddress> address(String text) {
-        try {
-            return Optional.of(new NodeAddress(text));
-        } catch (IllegalArgumentException noAddress) {
-            return Optional.empty();
-        }
     }
 
     private Optional<ListenSpec> listen(HostVariables host) {

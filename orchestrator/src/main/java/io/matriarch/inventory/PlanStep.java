@@ -21,18 +21,8 @@ public sealed interface PlanStep {
     /** Whether the step changes anything. */
     default boolean changes() {
         return switch (this) {
-            case RegisterCluster s -> true;
-            case AddInstance s -> true;
-            case ChangeSettings s -> true;
-            case TakeDefault s -> true;
-            case Drop s -> true;
-            case Promote s -> true;
-            case Restart s -> true;
-            case Drift s -> false;
-            case ChangeInstance s -> true;
-            case ChangeOwnSettings s -> true;
-            case KeepUndeclared s -> false;
-            case Unchanged s -> false;
+            case RegisterCluster _, AddInstance _, ChangeSettings _, TakeDefault _, Drop _, Promote _, Restart _, ChangeInstance _, ChangeOwnSettings _ -> true;
+            case Drift _, KeepUndeclared _, Unchanged _ -> false;
         };
     }
 

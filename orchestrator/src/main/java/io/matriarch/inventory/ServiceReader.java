@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Reads {@code pg_default_services} and {@code pg_services}. */
 final class ServiceReader {
 
-    private static final List<String> ACTED_ON = List.of(
+    static final List<String> ACTED_ON = List.of(
             "name", "port", "ip", "dest", "check", "selector", "backup", "maxconn", "balance", "options", "allow");
 
     private static final String SUFFIX_RULE =

@@ -1,5 +1,6 @@
 package io.matriarch.webhook;
 
+import com.google.common.hash.Hashing;
 import io.matriarch.protocol.Require;
 import io.matriarch.protocol.agent.Secret;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,6 @@ public record SigningKey(Secret secret) {
 
     public static final String RULE = "24 to 64 random bytes in base64, such as from: openssl rand -base64 32";
 
-    private static final String HMAC = "HmacSHA256";
 
     /** @throws IllegalArgumentException if the secret breaks {@link #RULE} */
     public SigningKey {
@@ -31,13 +31,11 @@ public record SigningKey(Secret secret) {
 
     /** The value of the header {@code webhook-signature}. */
     String sign(String id, long epochSeconds, byte[] body) {
-        try {
-            var mac = Mac.getInstance(HMAC);
-            mac.init(new SecretKeySpec(bytes(secret), HMAC));
-            mac.update((id + "." + epochSeconds + ".").getBytes(StandardCharsets.UTF_8));
-            return "v1," + Base64.getEncoder().encodeToString(mac.doFinal(body));
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java runtime has " + HMAC, missing);
-        }
+        var signature = Hashing.hmacSha256(bytes(secret))
+                .newHasher()
+                .putString(id + "." + epochSeconds + ".", StandardCharsets.UTF_8)
+                .putBytes(body)
+                .hash();
+        return "v1," + Base64.getEncoder().encodeToString(signature.asBytes());
     }
 }

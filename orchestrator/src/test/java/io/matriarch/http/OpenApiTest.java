@@ -261,7 +261,7 @@ class OpenApiTest {
         return operations.stream();
     }
 
-    private record Operation(String method, String template, JsonNode node) {
+    record Operation(String method, String template, JsonNode node) {
 
         String path(String cluster) {
             return template.replace("{name}", cluster)

@@ -141,7 +141,7 @@ class RolesTest {
     }
 
     /** With the defaults that the document's security scheme states. */
-    private record Operation(String method, String template, JsonNode node) {
+    record Operation(String method, String template, JsonNode node) {
 
         boolean isOpen() {
             return node.has("security") && node.path("security").isEmpty();

@@ -2,6 +2,11 @@ package io.matriarch.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.inventory.internal.backup.RepositoryReader;
+import io.matriarch.inventory.internal.catalog.RoleReader;
+import io.matriarch.inventory.internal.backup.PassedOptions;
+import io.matriarch.inventory.internal.catalog.DatabaseReader;
+import io.matriarch.inventory.internal.backup.OriginReader;
 import io.matriarch.testing.GeneratedPage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -101,14 +106,14 @@ final class InventoryFieldsReferenceTest {
         """;
 
     @Test
-    void theReferenceIsCurrent() throws ReflectiveOperationException, IOException {
-        var passed = list("internal.backup.PassedOptions", "OF_REPOSITORY");
-        passed.addAll(list("internal.backup.PassedOptions", "SECRET"));
-        var repository = list("internal.backup.RepositoryReader", "KNOWN");
+    void theReferenceIsCurrent() throws IOException {
+        var passed = new ArrayList<>(PassedOptions.OF_REPOSITORY);
+        passed.addAll(PassedOptions.SECRET);
+        var repository = new ArrayList<>(RepositoryReader.KNOWN);
         repository.removeAll(passed);
-        repository.removeAll(list("internal.backup.PassedOptions", "REFUSED_OF_REPOSITORY"));
-        var recovery = list("internal.backup.OriginReader", "KEYS");
-        recovery.addAll(list("internal.backup.OriginReader", "TARGETS"));
+        repository.removeAll(PassedOptions.REFUSED_OF_REPOSITORY);
+        var recovery = new ArrayList<>(OriginReader.KEYS);
+        recovery.addAll(OriginReader.TARGETS);
 
         GeneratedPage.assertCurrent(
                 "inventory-fields.md", getClass().getSimpleName() + " and the inventory's readers", """
@@ -150,16 +155,16 @@ final class InventoryFieldsReferenceTest {
 
             `pgbackrest_options` takes these global options: %s.
             """.formatted(
-                                names(list("internal.catalog.RoleReader", "LATER")),
-                                table(USERS, list("internal.catalog.RoleReader", "ACTED_ON")),
-                                names(list("internal.catalog.DatabaseReader", "LATER")),
-                                table(DATABASES, list("internal.catalog.DatabaseReader", "ACTED_ON")),
-                                table(RULES, list("AccessReader", "FIELDS")),
-                                table(SERVICES, list("ServiceReader", "ACTED_ON")),
+                                names(RoleReader.LATER),
+                                table(USERS, RoleReader.ACTED_ON),
+                                names(DatabaseReader.LATER),
+                                table(DATABASES, DatabaseReader.ACTED_ON),
+                                table(RULES, AccessReader.FIELDS),
+                                table(SERVICES, ServiceReader.ACTED_ON),
                                 table(RECOVERY, recovery),
                                 table(REPOSITORY, repository),
                                 names(passed.stream().sorted().toList()),
-                                names(list("internal.backup.PassedOptions", "GLOBAL"))));
+                                names(PassedOptions.GLOBAL)));
     }
 
     private static String table(String lines, List<String> accepted) {
@@ -177,12 +182,5 @@ final class InventoryFieldsReferenceTest {
 
     private static String names(List<String> fields) {
         return fields.stream().collect(Collectors.joining("`, `", "`", "`"));
-    }
-
-    private static List<String> list(String reader, String constant) throws ReflectiveOperationException {
-        var field = Class.forName("io.matriarch.inventory." + reader).getDeclaredField(constant);
-        field.setAccessible(true);
-        return new ArrayList<>(
-                ((List<?>) field.get(null)).stream().map(String::valueOf).toList());
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.http.wire;
 
+import io.matriarch.protocol.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
  * @param plans what the command does, for each cluster or host
  */
 @Schema("Answer")
+@Withers
 public record AnswerBody(
         Optional<String> operation,
         @Range(min = 0) long sequence,
@@ -38,34 +40,15 @@ public record AnswerBody(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> warning,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<PlanBody>> plans)
-        implements Planned {
-
-    /** Without plans. */
-    public AnswerBody(
-            Optional<String> operation,
-            long sequence,
-            List<JsonNode> events,
-            Optional<String> warning,
-            Optional<List<DestructionBody>> destroys) {
-        this(operation, sequence, events, warning, destroys, Optional.empty());
-    }
+        implements Planned, AnswerBodyBuilder.With {
 
     public AnswerBody {
         events = List.copyOf(events);
     }
 
-    /** Of a command that is no dry run. */
+    /** Without plans. */
     public AnswerBody(Optional<String> operation, long sequence, List<JsonNode> events, Optional<String> warning) {
-        this(operation, sequence, events, warning, Optional.empty());
-    }
-
-    /** With what a dry run would destroy. */
-    public AnswerBody destroying(List<DestructionBody> all) {
-        return new AnswerBody(operation, sequence, events, warning, Optional.of(all), plans);
-    }
-
-    public AnswerBody planning(Stream<Plan> all) {
-        return new AnswerBody(operation, sequence, events, warning, destroys, PlanBody.all(all));
+        this(operation, sequence, events, warning, Optional.empty(), Optional.empty());
     }
 
     /** Without a warning. */
@@ -75,15 +58,11 @@ public record AnswerBody(
 
     /** With the caller in each event, as the journal has it. */
     public static AnswerBody of(CommandAnswer.Accepted accepted, Attribution by) {
-        return of(accepted, event -> AttributedEvent.addTo(event, by));
-    }
-
-    private static AnswerBody of(CommandAnswer.Accepted accepted, UnaryOperator<ObjectNode> completed) {
         return new AnswerBody(
                 accepted.operation().map(OperationId::value),
                 accepted.sequence(),
                 accepted.events().stream()
-                        .<JsonNode>map(recorded -> completed.apply(EventBody.of(recorded.sequence(), recorded.event())))
+                        .<JsonNode>map(recorded -> AttributedEvent.addTo(EventBody.of(recorded.sequence(), recorded.event()), by))
                         .toList(),
                 accepted.warning());
     }

@@ -51,7 +51,7 @@ public record ClusterBody(
         return new ClusterBody(
                 state.name().value(),
                 view.sequence(),
-                word(state.lifecycle()),
+                Words.kebab(state.lifecycle()),
                 state.paused(),
                 state.epoch().value(),
                 state.leader().map(leadership -> leadership.instance().value()),
@@ -93,10 +93,6 @@ public record ClusterBody(
 
     private static Stream<OperationBody> tasks(InstanceState instance) {
         return instance.task().stream().map(task -> OperationBody.of(instance.id(), task));
-    }
-
-    private static String word(Enum<?> constant) {
-        return Words.kebab(constant);
     }
 
     /** Why failover is blocked, as a stable code and a sentence. */

@@ -1,5 +1,6 @@
 package io.matriarch.http.wire;
 
+import io.matriarch.protocol.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.internal.schema.Range;
 import io.matriarch.protocol.internal.schema.Schema;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @see <a href="https://www.rfc-editor.org/rfc/rfc9457">RFC 9457</a>
  */
 @Schema("Problem")
+@Withers
 public record Problem(
         String type,
         String title,
@@ -29,26 +31,10 @@ public record Problem(
         String instance,
         String code,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Violation> errors,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> condition) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> condition) implements ProblemBuilder.With {
 
     public Problem {
         errors = List.copyOf(errors);
-    }
-
-    /** Without a condition. */
-    public Problem(
-            String type,
-            String title,
-            int status,
-            String detail,
-            String instance,
-            String code,
-            List<Violation> errors) {
-        this(type, title, status, detail, instance, code, errors, Optional.empty());
-    }
-
-    public Problem with(Optional<String> cause) {
-        return new Problem(type, title, status, detail, instance, code, errors, cause);
     }
 
     /**

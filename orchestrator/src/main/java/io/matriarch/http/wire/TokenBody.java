@@ -1,5 +1,6 @@
 package io.matriarch.http.wire;
 
+import io.matriarch.protocol.Withers;
 import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.id.ClusterName;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param token the token itself; only in the response that creates it
  */
 @Schema("Token")
+@Withers
 public record TokenBody(
         String name,
         @Is(ApiRole.class) String role,
@@ -29,7 +31,7 @@ public record TokenBody(
         Instant expires,
         Optional<Instant> revoked,
         Optional<String> token,
-        Optional<String> warning) {
+        Optional<String> warning) implements TokenBodyBuilder.With {
 
     public static TokenBody of(StoredToken token, Instant now) {
         return new TokenBody(
@@ -43,13 +45,6 @@ public record TokenBody(
                 token.revoked(),
                 Optional.empty(),
                 Optional.empty());
-    }
-
-    /** With the token's secret text. */
-    public TokenBody created(
-            String text, @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<String> newWarning) {
-        return new TokenBody(
-                name, role, clusters, state, created, createdBy, expires, revoked, Optional.of(text), newWarning);
     }
 
     /** Omits the secret text. */

@@ -18,6 +18,12 @@ import java.util.List;
 /** The API's JSON mappers: times and durations are ISO 8601, and absent values are omitted. */
 public final class WireJson {
 
+    private static final JsonMapper LENIENT = builder()
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .withConfigOverride(
+                        List.class, list -> list.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
+                .build();
+
     private WireJson() {}
 
     /** For requests: an unknown field, a wrong type, a duplicate field and a second value are errors. */
@@ -43,11 +49,7 @@ public final class WireJson {
      * mapper is shared, so do not reconfigure it.
      */
     public static JsonMapper lenient() {
-        return builder()
-                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .withConfigOverride(
-                        List.class, list -> list.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
-                .build();
+        return LENIENT;
     }
 
     private static JsonMapper.Builder builder() {

@@ -1,5 +1,8 @@
 package io.matriarch.inventory.yaml;
 
+import org.yaml.snakeyaml.reader.UnicodeReader;
+import java.io.IOException;
+import java.io.ByteArrayInputStream;
 import io.matriarch.inventory.yaml.YamlReading.Flaw;
 import io.matriarch.inventory.yaml.YamlReading.Malformed;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +50,17 @@ public final class YamlReader {
                     0,
                     "not valid YAML: "
                             + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
+        }
+    }
+
+    /**
+     * Decodes a file as YAML specifies: UTF-8, or UTF-16 with a byte order mark. The mark is removed.
+     *
+     * @throws IOException a {@link java.nio.charset.CharacterCodingException} if the bytes are not such text
+     */
+    public static String decode(byte[] file) throws IOException {
+        try (var reader = new UnicodeReader(new ByteArrayInputStream(file))) {
+            return reader.readAllAsString();
         }
     }
 

@@ -1,5 +1,8 @@
 package io.matriarch.inventory.yaml;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.nio.charset.CharacterCodingException;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -124,6 +127,18 @@ class YamlReaderTest {
     void neverQuotesTheTextAroundAProblem() {
         assertThat(flaws("a: { password: Sesame.Open }}").toString()).doesNotContain("Sesame");
         assertThat(document("password: Sesame.Open").toString()).doesNotContain("Sesame");
+    }
+
+    @Test
+    void decodesByTheByteOrderMark() throws IOException {
+        for (var encoding : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+            assertThat(YamlReader.decode("\uFEFFa: \u00e4".getBytes(encoding))).isEqualTo("a: \u00e4");
+        }
+        assertThat(YamlReader.decode(new byte[0])).isEmpty();
+        assertThatThrownBy(() -> YamlReader.decode(new byte[] {'a', (byte) 0xe4, 'b'}))
+                .isInstanceOf(CharacterCodingException.class);
+        assertThatThrownBy(() -> YamlReader.decode(new byte[] {(byte) 0xff, (byte) 0xfe, 0}))
+                .isInstanceOf(CharacterCodingException.class);
     }
 
     @Test

@@ -79,7 +79,7 @@ public final class TokenResource {
                 Route.post("/v1/tokens", call -> create(call, tokenRequired))
                         .withSecretResponse()
                         .withContract(Contract.of("Create a token.")
-                                .noting(
+                                .withDescription(
                                         "Only its hash is stored, so the response cannot be repeated, and `Idempotency-Key` is ignored.")
                                 .reading(
                                         TokenRequest.class,
@@ -128,7 +128,7 @@ public final class TokenResource {
                 .filter(_ -> !tokenRequired);
         return CompletableFuture.runAsync(() -> store(token, by), blocking)
                 .thenApply(_ -> Answers.with(
-                        Answers.json(201, TokenBody.of(token, now).created(text.value(), warning)),
+                        Answers.json(201, TokenBody.of(token, now).withToken(Optional.of(text.value())).withWarning(warning)),
                         "Cache-Control",
                         "no-store"));
     }

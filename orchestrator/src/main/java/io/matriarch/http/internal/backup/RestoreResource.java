@@ -234,16 +234,16 @@ public record RestoreResource(RestorePlanning planning) {
 
     private static ClusterCommand.Restore command(Call call) {
         var body = Bodies.read(call.allowing(), RestoreRequest.class);
-        var target = CommandResource.checked("/target", body.target(), value -> RecoveryTarget.parse(body.to(), value));
-        var timeline = body.timeline().map(number -> CommandResource.checked("/timeline", number, Timeline::new));
-        var restoration = CommandResource.checked(
+        var target = Bodies.checked("/target", body.target(), value -> RecoveryTarget.parse(body.to(), value));
+        var timeline = body.timeline().map(number -> Bodies.checked("/timeline", number, Timeline::new));
+        var restoration = Bodies.checked(
                 "/backup", body.backup(), backup -> new Restoration(target, backup, timeline, false));
-        var exclusive = CommandResource.checked(
+        var exclusive = Bodies.checked(
                 "/exclusive",
                 body.exclusive().orElse(false),
                 value -> new Restoration(target, restoration.backup(), timeline, value));
         return new ClusterCommand.Restore(
-                body.instance().map(value -> CommandResource.checked("/instance", value, InstanceId::parse)),
+                body.instance().map(value -> Bodies.checked("/instance", value, InstanceId::parse)),
                 exclusive.acceptingInvalid(body.acceptInvalidDatabases().orElse(false)));
     }
 }

@@ -99,9 +99,7 @@ public final class RiskResource {
     }
 
     private CompletionStage<HttpResponse> answer(Call call, Function<ClusterView, Object> question) {
-        var cluster = call.cluster();
-        return gateway.view(cluster)
-                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)))
+        return call.view(gateway)
                 .thenApply(view -> Answers.json(200, question.apply(view)));
     }
 }

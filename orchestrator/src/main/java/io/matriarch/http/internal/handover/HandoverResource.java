@@ -1,5 +1,6 @@
 package io.matriarch.http.internal.handover;
 
+import io.matriarch.http.internal.inventory.ApplyPorts;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
@@ -16,7 +17,6 @@ import io.matriarch.explain.internal.plan.PlanBody;
 import io.matriarch.failover.Observations;
 import io.matriarch.handover.HandoverFailure;
 import io.matriarch.handover.HandoverPlanner;
-import io.matriarch.http.HttpPorts;
 import io.matriarch.http.internal.inventory.DeclaredSecrets;
 import io.matriarch.http.internal.inventory.InventoryRequests;
 import io.matriarch.http.internal.operation.Placements;
@@ -84,7 +84,7 @@ public final class HandoverResource {
     private final InstantSource clock;
     private final Journal journal;
 
-    public HandoverResource(HttpPorts ports, Journal journal, DeclaredSecrets secrets, Placements placements) {
+    public HandoverResource(ApplyPorts ports, Journal journal, DeclaredSecrets secrets, Placements placements) {
         this.gateway = ports.gateway();
         this.secrets = secrets;
         this.placements = placements;
@@ -132,7 +132,7 @@ public final class HandoverResource {
     private static HandoverPlanner.Servers servers(SurveyRequest request, List<String> hosts) {
         var addresses = hosts.stream()
                 .distinct()
-                .map(host -> checked("/hosts", host, NodeAddress::new))
+                .map(host -> Bodies.checked("/hosts", host, NodeAddress::new))
                 .toList();
         if (addresses.isEmpty()
                 || addresses.size() > MOST_HOSTS
@@ -144,15 +144,7 @@ public final class HandoverResource {
             throw Bodies.invalid("/port", "expected a port from 1 to 65535");
         }
         return new HandoverPlanner.Servers(
-                addresses, port, request.name().map(name -> checked("/name", name, ClusterName::new)));
-    }
-
-    private static <T> T checked(String path, String value, Function<String, T> constructor) {
-        try {
-            return constructor.apply(value);
-        } catch (IllegalArgumentException invalid) {
-            throw Bodies.invalid(path, Shown.of(String.valueOf(invalid.getMessage())));
-        }
+                addresses, port, request.name().map(name -> Bodies.checked("/name", name, ClusterName::new)));
     }
 
     private CompletionStage<HttpResponse> adopt(Call call) {

@@ -212,7 +212,7 @@ public record HostResource(
         var body = Bodies.read(call, HostRequests.Replace.class);
         var old = fleet.named(body.host());
         fleet.requireScope(old);
-        var address = CommandResource.checked(
+        var address = Bodies.checked(
                 "/address",
                 placements
                         .resolved("/address", List.of(body.address()))

@@ -14,7 +14,6 @@ import io.matriarch.dcs.internal.EtcdChanges;
 import io.matriarch.explain.internal.access.AccessNotices;
 import io.matriarch.handover.HandoverFailure;
 import io.matriarch.handover.HandoverPlanner;
-import io.matriarch.http.HttpPorts;
 import io.matriarch.http.internal.backup.RepositoryProbes;
 import io.matriarch.http.internal.operation.Placements;
 import io.matriarch.http.internal.route.Bounded;
@@ -69,7 +68,7 @@ final class ApplyPlanning {
     private final InstantSource clock;
     private final Optional<RepositoryProbes> repositories;
 
-    ApplyPlanning(HttpPorts ports, Journal journal, DeclaredSecrets secrets) {
+    ApplyPlanning(ApplyPorts ports, Journal journal, DeclaredSecrets secrets) {
         this.gateway = ports.gateway();
         this.secrets = secrets;
         this.journal = journal;

@@ -4,7 +4,6 @@ import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.CommandAnswer;
-import io.matriarch.http.HttpPorts;
 import io.matriarch.http.internal.operation.Placements;
 import io.matriarch.http.internal.route.Answers;
 import io.matriarch.http.internal.route.Bodies;
@@ -70,7 +69,7 @@ public final class ApplyResource {
     private final ApplyPlanning planning;
     private final InstantSource clock;
 
-    public ApplyResource(HttpPorts ports, Journal journal, DeclaredSecrets secrets, Placements placements) {
+    public ApplyResource(ApplyPorts ports, Journal journal, DeclaredSecrets secrets, Placements placements) {
         this.gateway = ports.gateway();
         this.secrets = secrets;
         this.journal = journal;

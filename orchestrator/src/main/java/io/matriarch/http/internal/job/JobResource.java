@@ -178,7 +178,7 @@ public record JobResource(RestorePlanning planning) {
                 .flatMap(age -> Moments.parse(age, planning.clock().instant()))
                 .<RecoveryTarget>map(RecoveryTarget.Moment::new)
                 .orElseGet(() ->
-                        CommandResource.checked("/at", Optional.of(text), time -> RecoveryTarget.parse("time", time)));
+                        Bodies.checked("/at", Optional.of(text), time -> RecoveryTarget.parse("time", time)));
     }
 
     private CompletionStage<HttpResponse> allBranches(Call call) {
@@ -213,7 +213,7 @@ public record JobResource(RestorePlanning planning) {
     }
 
     private static InstanceId instance(String name) {
-        return CommandResource.checked("/instance", name, InstanceId::parse);
+        return Bodies.checked("/instance", name, InstanceId::parse);
     }
 
     private static void require(boolean holds, String path, String rule) {

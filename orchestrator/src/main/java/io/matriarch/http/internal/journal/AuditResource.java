@@ -78,8 +78,7 @@ public final class AuditResource {
 
     private CompletionStage<HttpResponse> verify(Call call) {
         var cluster = call.allowing().cluster();
-        return gateway.view(cluster)
-                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)))
+        return call.view(gateway)
                 .thenCompose(view -> compared(cluster, view))
                 .thenApply(body -> Answers.json(200, body));
     }

@@ -49,14 +49,14 @@ public final class EventResource {
         return List.of(
                 Route.get("/v1/clusters/{name}/events", this::events)
                         .withContract(Contract.of("List the events of a cluster.")
-                                .noting("With `Accept: text/event-stream`, this is the same as `/events/stream`.")
+                                .withDescription("With `Accept: text/event-stream`, this is the same as `/events/stream`.")
                                 .taking(Parameters.FROM, LIMIT, Parameters.SINCE, Parameters.UNTIL, TYPE)
                                 .returning(Reply.json(200, EventsBody.class, "The events, in journal order.")
                                         .orText("text/event-stream"))
                                 .withoutTimeout()),
                 Route.get("/v1/clusters/{name}/events/stream", this::follow)
                         .withContract(Contract.of("Stream past and new events as server-sent events.")
-                                .noting(
+                                .withDescription(
                                         "`id` is the sequence number, `event` the event type and `data` the event. Comment lines keep the connection alive.")
                                 .taking(Parameters.FROM, LAST_EVENT_ID)
                                 .returning(Reply.text("text/event-stream", "A stream that stays open."))

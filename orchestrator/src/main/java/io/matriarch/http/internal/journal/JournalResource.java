@@ -58,7 +58,7 @@ public final class JournalResource {
                                 .withoutTimeout()),
                 Route.get("/v1/audit/export", this::export)
                         .withContract(Contract.of("Download the audit log.")
-                                .noting(
+                                .withDescription(
                                         "Hash-chained JSON Lines; the hash of the last line is the head. If the export fails, the connection is closed before the body ends.")
                                 .taking(READ_ONLY)
                                 .returning(Reply.text("application/jsonl", "One record a line."))

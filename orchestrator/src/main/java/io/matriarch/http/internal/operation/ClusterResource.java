@@ -71,23 +71,17 @@ public final class ClusterResource {
     }
 
     private CompletionStage<HttpResponse> show(Call call) {
-        var cluster = call.allowing().cluster();
-        return gateway.view(cluster)
-                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)))
+        return call.allowing().view(gateway)
                 .thenApply(view -> answer(call, view));
     }
 
     private CompletionStage<HttpResponse> services(Call call) {
-        var cluster = call.allowing().cluster();
-        return gateway.view(cluster)
-                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)))
+        return call.allowing().view(gateway)
                 .thenApply(view -> Answers.json(200, ServiceBody.all(view)));
     }
 
     private CompletionStage<HttpResponse> backups(Call call) {
-        var cluster = call.allowing().cluster();
-        return gateway.view(cluster)
-                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)))
+        return call.allowing().view(gateway)
                 .thenApply(view -> Answers.json(200, BackupBody.all(view)));
     }
 

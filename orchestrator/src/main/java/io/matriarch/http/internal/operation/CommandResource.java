@@ -1,5 +1,6 @@
 package io.matriarch.http.internal.operation;
 
+import io.matriarch.explain.internal.plan.PlanBody;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.CommandAnswer;
@@ -137,12 +138,10 @@ public final class CommandResource {
     public static HttpResponse answer(ClusterName cluster, CommandAnswer answer, Attribution by) {
         return switch (answer) {
             case CommandAnswer.Accepted accepted -> {
-                var body = AnswerBody.of(accepted, by).planning(accepted.plan().stream());
-                yield Answers.json(
-                        accepted.operation().isPresent() ? 202 : 200,
-                        accepted.destroys()
-                                .map(all -> body.destroying(DestructionBody.of(cluster, all)))
-                                .orElse(body));
+                var body = AnswerBody.of(accepted, by)
+                        .withPlans(PlanBody.all(accepted.plan().stream()))
+                        .withDestroys(accepted.destroys().map(all -> DestructionBody.of(cluster, all)));
+                yield Answers.json(accepted.operation().isPresent() ? 202 : 200, body);
             }
             case CommandAnswer.Refused refused -> throw Rejection.of(refused.refusal());
         };
@@ -194,7 +193,7 @@ public final class CommandResource {
     // The parameter is optional because it is a field of the body.
     private static Optional<InstanceId> candidate(
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<String> name) {
-        return name.map(value -> checked("/candidate", value, InstanceId::parse));
+        return name.map(value -> Bodies.checked("/candidate", value, InstanceId::parse));
     }
 
     private CompletionStage<HttpResponse> place(Call call, Placements placements) {
@@ -210,8 +209,8 @@ public final class CommandResource {
 
     private static ClusterCommand.AddInstance addInstance(Call call, AddInstanceRequest body, String host) {
         var role = body.role().map(CommandResource::role).orElse(DeclaredRole.REPLICA);
-        var id = checked("/seq", body.seq(), call.cluster()::instance);
-        var address = checked("/address", host, NodeAddress::new);
+        var id = Bodies.checked("/seq", body.seq(), call.cluster()::instance);
+        var address = Bodies.checked("/address", host, NodeAddress::new);
         if (!address.isOfOneMachine()) {
             throw Bodies.invalid("/address", "expected the unicast address of a host, not %s".formatted(address));
         }
@@ -230,25 +229,11 @@ public final class CommandResource {
     }
 
     private static ClusterCommand removeCluster(Call call) {
-        var deleteData = call.allowing().flag(Parameters.DELETE_DATA);
-        return bareOf(call, new ClusterCommand.RemoveCluster(deleteData));
+        return bare(call, new ClusterCommand.RemoveCluster(call.allowing().flag(Parameters.DELETE_DATA)));
     }
 
     private static ClusterCommand removeInstance(Call call) {
         var deleteData = call.allowing().flag(Parameters.DELETE_DATA);
-        return bareOf(call, new ClusterCommand.RemoveInstance(call.instance(), deleteData));
-    }
-
-    private static ClusterCommand bareOf(Call call, ClusterCommand command) {
-        Bodies.read(call, NoBody.class);
-        return command;
-    }
-
-    public static <A, B> B checked(String path, A value, Function<A, B> constructor) {
-        try {
-            return constructor.apply(value);
-        } catch (IllegalArgumentException invalid) {
-            throw Bodies.invalid(path, Shown.of(String.valueOf(invalid.getMessage())));
-        }
+        return bare(call, new ClusterCommand.RemoveInstance(call.instance(), deleteData));
     }
 }

@@ -48,7 +48,7 @@ public final class OperationResource {
                                 .returning(OperationsBody.class, "The running operations.")),
                 Route.get(
                                 "/v1/clusters/{name}/operations",
-                                call -> view(call.allowing()).thenCompose(view -> answer(List.of(view))))
+                                call -> call.allowing().view(gateway).thenCompose(view -> answer(List.of(view))))
                         .withContract(Contract.of(
                                         "List the running operations of a cluster, with the commands that end them.")
                                 .returning(OperationsBody.class, "The running operations.")),
@@ -92,7 +92,7 @@ public final class OperationResource {
         var commands = new CommandResource(gateway);
         return call.caller().role().includes(ApiRole.ADMIN)
                 ? commands.carryOut(_ -> asked).handle(call)
-                : view(call)
+                : call.view(gateway)
                         .thenCompose(view -> commands.carryOut(_ -> permitted(call.caller(), asked, view))
                                 .handle(call));
     }
@@ -116,10 +116,5 @@ public final class OperationResource {
                                     caller.role().word()));
         }
         return new ClusterCommand.Abort(Optional.of(operation.id().value()), asked.force());
-    }
-
-    private CompletionStage<ClusterView> view(Call call) {
-        var cluster = call.cluster();
-        return gateway.view(cluster).thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)));
     }
 }

@@ -285,7 +285,7 @@ public final class Placements {
                         claim.path(), claim.host(), others.getFirst().occupant()));
             }
         }
-        return conflicts;
+        return List.copyOf(conflicts);
     }
 
     /** Does not name the other cluster, which the caller may not know of. */

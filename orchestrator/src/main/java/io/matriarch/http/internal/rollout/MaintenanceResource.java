@@ -102,7 +102,7 @@ public final class MaintenanceResource {
         var pending = body.pending().orElse(false);
         var what = body.instance()
                 .<Maintenance>map(name ->
-                        Maintenance.Restart.of(CommandResource.checked("/instance", name, InstanceId::parse), pending))
+                        Maintenance.Restart.of(Bodies.checked("/instance", name, InstanceId::parse), pending))
                 .orElseGet(() -> new Maintenance.RollingRestart(pending ? RestartScope.PENDING : RestartScope.ALL));
         return new ClusterCommand.Maintain(
                 what, body.at().map(this::due), body.dryRun().orElse(false));
@@ -118,7 +118,7 @@ public final class MaintenanceResource {
 
     private ClusterCommand switchover(Call call) {
         var body = Bodies.read(call.allowing(), ScheduledSwitchoverRequest.class);
-        var candidate = body.candidate().map(name -> CommandResource.checked("/candidate", name, InstanceId::parse));
+        var candidate = body.candidate().map(name -> Bodies.checked("/candidate", name, InstanceId::parse));
         return new ClusterCommand.Maintain(
                 new Maintenance.Switchover(Optional.empty(), candidate),
                 Optional.of(due(body.at())),
@@ -140,9 +140,7 @@ public final class MaintenanceResource {
     }
 
     private CompletionStage<HttpResponse> ofCluster(Call call) {
-        var cluster = call.allowing().cluster();
-        return gateway.view(cluster)
-                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)))
+        return call.allowing().view(gateway)
                 .thenApply(view -> Answers.json(200, ScheduleBody.of(view.state())));
     }
 

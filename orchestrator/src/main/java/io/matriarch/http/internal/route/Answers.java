@@ -17,7 +17,6 @@ public final class Answers {
     public static final ContentType PROBLEM = ContentTypes.create(
             MediaTypes.applicationWithFixedCharset("problem+json", akka.http.javadsl.model.HttpCharsets.UTF_8));
 
-    private static final JsonMapper JSON = WireJson.lenient();
 
     private Answers() {}
 
@@ -45,7 +44,7 @@ public final class Answers {
 
     private static byte[] bytes(Object body) {
         try {
-            return JSON.writeValueAsBytes(body);
+            return WireJson.lenient().writeValueAsBytes(body);
         } catch (JsonProcessingException ours) {
             throw new IllegalStateException("%s cannot be written as JSON".formatted(body.getClass()), ours);
         }

@@ -1,5 +1,6 @@
 package io.matriarch.http.internal.route;
 
+import java.util.function.Function;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
@@ -112,6 +113,15 @@ public final class Bodies {
                 missing.stream()
                         .map(path -> Violation.of(path, "the field is required"))
                         .toList());
+    }
+
+    /** Converts the field at {@code path}, and rejects the request if {@code constructor} refuses its value. */
+    public static <A, B> B checked(String path, A value, Function<A, B> constructor) {
+        try {
+            return constructor.apply(value);
+        } catch (IllegalArgumentException refused) {
+            throw invalid(path, Shown.of(String.valueOf(refused.getMessage())));
+        }
     }
 
     public static Rejection invalid(String path, String rule) {

@@ -1,5 +1,6 @@
 package io.matriarch.http.internal.route;
 
+import io.matriarch.cluster.ClusterView;
 import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpMethods;
@@ -73,6 +74,12 @@ public record Call(
         return header(Parameters.AGREED.name())
                 .filter(_ -> !isDryRun())
                 .map(ids -> Stream.of(ids.split(",", -1)).map(String::strip).toList());
+    }
+
+    /** The cluster that the path names, as it is now. Fails with a {@link Rejection} if it does not exist. */
+    public CompletionStage<ClusterView> view(ClusterGateway gateway) {
+        var cluster = cluster();
+        return gateway.view(cluster).thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)));
     }
 
     public Caller caller() {

@@ -1,5 +1,6 @@
 package io.matriarch.http.internal.route;
 
+import io.matriarch.protocol.Withers;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.NoBody;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  * @param faults errors in addition to the usual ones
  * @param timesOut whether it may answer {@link Fault#TIMED_OUT}
  */
+@Withers
 public record Contract(
         String summary,
         String description,
@@ -22,7 +24,7 @@ public record Contract(
         Body body,
         List<Reply> replies,
         List<Fault> faults,
-        boolean timesOut) {
+        boolean timesOut) implements ContractBuilder.With {
 
     public static final String IN_PROGRESS = "In progress; later events report the outcome.";
 
@@ -54,12 +56,8 @@ public record Contract(
         return taking(Parameters.DRY_RUN, Parameters.AGREED);
     }
 
-    public Contract noting(String text) {
-        return new Contract(summary, text, parameters, body, replies, faults, timesOut);
-    }
-
     public Contract taking(Parameter... more) {
-        return new Contract(summary, description, both(parameters, List.of(more)), body, replies, faults, timesOut);
+        return withParameters(both(parameters, List.of(more)));
     }
 
     public Contract reading(Class<?> type, String example) {
@@ -67,7 +65,7 @@ public record Contract(
     }
 
     public Contract reading(Class<?> type, String example, String text) {
-        return new Contract(summary, description, parameters, new Body(type, example, text), replies, faults, timesOut);
+        return withBody(new Body(type, example, text));
     }
 
     public Contract returning(Class<?> type, String text) {
@@ -75,16 +73,16 @@ public record Contract(
     }
 
     public Contract returning(Reply reply) {
-        return new Contract(summary, description, parameters, body, both(replies, List.of(reply)), faults, timesOut);
+        return withReplies(both(replies, List.of(reply)));
     }
 
     public Contract failingWith(Fault fault) {
-        return new Contract(summary, description, parameters, body, replies, both(faults, List.of(fault)), timesOut);
+        return withFaults(both(faults, List.of(fault)));
     }
 
     /** For a route that waits for no cluster. */
     public Contract withoutTimeout() {
-        return new Contract(summary, description, parameters, body, replies, faults, false);
+        return withTimesOut(false);
     }
 
     private static <T> List<T> both(List<T> first, List<T> second) {

@@ -1,5 +1,6 @@
 package io.matriarch.http.internal.route;
 
+import java.util.Optional;
 import io.matriarch.http.wire.Problem;
 import io.matriarch.http.wire.Problem.Violation;
 import io.matriarch.protocol.command.Refusal;
@@ -52,25 +53,11 @@ public record Fault(int status, String code, String title) {
         return switch (refusal) {
             case Refusal.NoSuchCluster r -> NO_SUCH_CLUSTER;
             case Refusal.NoSuchInstance r -> new Fault(404, r.code(), "Instance not found");
-            case Refusal.AlreadyDeclared r -> conflict(r);
-            case Refusal.NotReady r -> conflict(r);
-            case Refusal.Busy r -> conflict(r);
-            case Refusal.NoCandidate r -> conflict(r);
-            case Refusal.AlreadyLeads r -> conflict(r);
-            case Refusal.LeadsTheCluster r -> conflict(r);
-            case Refusal.NothingToDo r -> conflict(r);
-            case Refusal.Unfenced r -> conflict(r);
-            case Refusal.Contradiction r -> conflict(r);
-            case Refusal.Guarded r -> conflict(r);
-            case Refusal.PlanChanged r -> conflict(r);
+            case Refusal.AlreadyDeclared _, Refusal.NotReady _, Refusal.Busy _, Refusal.NoCandidate _, Refusal.AlreadyLeads _, Refusal.LeadsTheCluster _, Refusal.NothingToDo _, Refusal.Unfenced _, Refusal.Contradiction _, Refusal.Guarded _, Refusal.PlanChanged _ -> new Fault(409, refusal.code(), "Command refused");
         };
     }
 
-    private static Fault conflict(Refusal refusal) {
-        return new Fault(409, refusal.code(), "Command refused");
-    }
-
     public Problem at(String path, String detail, List<Violation> violations) {
-        return new Problem("urn:matriarch:problem:" + code, title, status, detail, path, code, violations);
+        return new Problem("urn:matriarch:problem:" + code, title, status, detail, path, code, violations, Optional.empty());
     }
 }

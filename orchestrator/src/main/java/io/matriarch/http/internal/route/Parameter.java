@@ -1,5 +1,6 @@
 package io.matriarch.http.internal.route;
 
+import io.matriarch.protocol.Withers;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
  * @param usual the default of a number
  * @param description Markdown; may be empty
  */
+@Withers
 public record Parameter(
         String name,
         Place place,
@@ -21,7 +23,7 @@ public record Parameter(
         Optional<Long> least,
         Optional<Long> most,
         Optional<Long> usual,
-        Optional<Object> example) {
+        Optional<Object> example) implements ParameterBuilder.With {
 
     public enum Place {
         PATH,
@@ -47,23 +49,22 @@ public record Parameter(
     }
 
     public Parameter or(Class<?> type) {
-        var all = Stream.concat(types.stream(), Stream.of(type)).toList();
-        return new Parameter(name, place, all, description, least, most, usual, example);
+        return withTypes(Stream.concat(types.stream(), Stream.of(type)).toList());
     }
 
     public Parameter atLeast(long limit) {
-        return new Parameter(name, place, types, description, Optional.of(limit), most, usual, example);
+        return withLeast(Optional.of(limit));
     }
 
     public Parameter atMost(long limit) {
-        return new Parameter(name, place, types, description, least, Optional.of(limit), usual, example);
+        return withMost(Optional.of(limit));
     }
 
     public Parameter byDefault(long number) {
-        return new Parameter(name, place, types, description, least, most, Optional.of(number), example);
+        return withUsual(Optional.of(number));
     }
 
     public Parameter suchAs(Object value) {
-        return new Parameter(name, place, types, description, least, most, usual, Optional.of(value));
+        return withExample(Optional.of(value));
     }
 }

@@ -60,17 +60,17 @@ public final class SiteResource {
                         .withContract(
                                 Contract.command("Make this standby cluster writable, and its upstream the standby.")
                                         .taking(Parameters.NO_TERMINATE)
-                                        .noting(
+                                        .withDescription(
                                                 "The caller needs access to both. The answer has the events and the sequence number of the upstream; the operation ends with `site-switch-ended` in both journals.")
                                         .reading(SiteRequests.Planned.class, "{}")),
                 Route.post(SITE + "/demote", affected.withOtherSite(commands.carryOut(SiteResource::demote)))
                         .withContract(Contract.command("Stop writes at this site and issue a token.")
                                 .taking(Parameters.NO_TERMINATE)
-                                .noting("The status of the site has the token once it is issued.")
+                                .withDescription("The status of the site has the token once it is issued.")
                                 .reading(SiteRequests.Planned.class, "{}")),
                 Route.post(SITE + "/promote", affected.withOtherSite(commands.carryOut(SiteResource::promote)))
                         .withContract(Contract.command("Make this standby cluster writable.")
-                                .noting(
+                                .withDescription(
                                         "Without `token` and `force` it takes the token that the other site's servers show.")
                                 .reading(SiteRequests.Promote.class, "{\"force\":true,\"dryRun\":true}")),
                 Route.post(SITE + "/refuse", affected.withOtherSite(commands.carryOut(SiteResource::refuse)))
@@ -97,7 +97,7 @@ public final class SiteResource {
 
     /** A peer that does not respond is left out. */
     private CompletionStage<HttpResponse> status(Call call) {
-        return view(call.allowing())
+        return call.allowing().view(gateway)
                 .thenCompose(view -> SitePair.of(view.state().settings())
                         .map(SitePair::peer)
                         .filter(call.caller()::mayAccess)
@@ -121,7 +121,7 @@ public final class SiteResource {
         var demote = CommandResource.withOptions(
                 call, new ClusterCommand.Site(new SiteRequest.Demote(true, dropSlots), dryRun));
         var by = call.attribution();
-        return view(call)
+        return call.view(gateway)
                 .thenCompose(view -> peerOf(view.state(), call.caller()))
                 .thenCompose(peer -> new CommandResource(gateway)
                         .precondition(call, call.cluster())
@@ -193,11 +193,6 @@ public final class SiteResource {
         return SiteToken.parse(text.strip())
                 .orElseThrow(() ->
                         Bodies.invalid("/token", "expected the whole token as `matriarch site demote` prints it"));
-    }
-
-    private CompletionStage<ClusterView> view(Call call) {
-        var cluster = call.cluster();
-        return gateway.view(cluster).thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)));
     }
 
     private static String unpaired(ClusterName cluster) {

@@ -112,7 +112,7 @@ public final class MajorUpgradeResource {
         }
         return new ClusterCommand.UpgradeMajor(new UpgradeRequest.Start(
                 body.to(),
-                body.fallback().map(MajorUpgradeResource::instance),
+                body.fallback().map(name -> Bodies.checked("/fallback", name, InstanceId::parse)),
                 noFallback,
                 body.dryRun().orElse(false),
                 body.dropSlots().orElse(false),
@@ -127,13 +127,5 @@ public final class MajorUpgradeResource {
             throw Bodies.invalid("/trust", "expected at most %d names of roles".formatted(MOST_TRUSTED));
         }
         return roles;
-    }
-
-    private static InstanceId instance(String name) {
-        try {
-            return InstanceId.parse(name);
-        } catch (IllegalArgumentException invalid) {
-            throw Bodies.invalid("/fallback", Shown.of(String.valueOf(invalid.getMessage())));
-        }
     }
 }

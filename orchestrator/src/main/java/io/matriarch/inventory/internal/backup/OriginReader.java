@@ -32,9 +32,11 @@ public final class OriginReader {
     private static final String REHEARSAL =
             "with archive: false the cluster is a rehearsal: it writes to no repository and begins with its subscriptions disabled. Unless workers is true, it runs no scheduled job or parallel query";
 
-    private static final List<String> TARGETS = List.of("time", "lsn", "xid", "name");
 
-    private static final List<String> KEYS = List.of(
+    /** At most one may be declared; without any, all archived WAL is replayed. */
+    public static final List<String> TARGETS = List.of("time", "lsn", "xid", "name");
+
+    public static final List<String> KEYS = List.of(
             "cluster", "type", "set", "timeline", "exclusive", "archive", "workers", "accept_invalid_databases");
 
     /** Options of Pigsty's restore procedure, which have no effect here. */

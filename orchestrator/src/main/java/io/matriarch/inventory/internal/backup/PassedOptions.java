@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 public record PassedOptions(TypedReader reader, RecordFields fields) {
 
-    static final List<String> OF_REPOSITORY = words("""
+    public static final List<String> OF_REPOSITORY = words("""
         azure_account azure_container azure_endpoint azure_key_type azure_uri_style block_age_map block_checksum_size_map
         block_size_map block_size_super block_size_super_full gcs_bucket gcs_endpoint gcs_key_type gcs_user_project hardlink
         retention_archive retention_archive_type retention_diff retention_history s3_bucket s3_endpoint s3_key s3_key_type
@@ -26,10 +26,10 @@ public record PassedOptions(TypedReader reader, RecordFields fields) {
         sftp_public_key_file storage_ca_file storage_ca_path storage_host storage_port storage_tag storage_upload_chunk_size
         storage_verify_tls symlink""");
 
-    static final List<String> SECRET =
+    public static final List<String> SECRET =
             words("azure_key gcs_key s3_key_secret s3_sse_customer_key s3_token sftp_private_key_passphrase");
 
-    static final List<String> REFUSED_OF_REPOSITORY = words("""
+    public static final List<String> REFUSED_OF_REPOSITORY = words("""
         host host_ca_file host_ca_path host_cert_file host_cmd host_config host_config_include_path host_config_path
         host_key_file host_port host_type host_user local s3_process_cmd target_time""");
 

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** One repository of {@code pgbackrest_repo}. Its options are pgBackRest's, less {@code repo-} and with underscores. */
-final class RepositoryReader {
+public final class RepositoryReader {
 
     private static final List<String> OF_BUCKET =
             List.of("s3_endpoint", "s3_region", "s3_bucket", "s3_key", "s3_key_secret");
@@ -29,7 +29,7 @@ final class RepositoryReader {
     private static final List<String> ALSO_OF_BUCKET =
             List.of("s3_key_type", "s3_uri_style", "storage_port", "storage_ca_file", "storage_verify_tls");
 
-    private static final List<String> KNOWN = Stream.of(
+    public static final List<String> KNOWN = Stream.of(
                     List.of(
                             "type",
                             "path",

@@ -56,9 +56,9 @@ public final class DatabaseReader {
             "strategy",
             "tablespace",
             "baseline");
-    private static final List<String> LATER = List.of("register_datasource");
+    public static final List<String> LATER = List.of("register_datasource");
 
-    private static final List<String> ACTED_ON = Stream.concat(OF_DATABASE.stream(), PoolFields.OF_DATABASES.stream())
+    public static final List<String> ACTED_ON = Stream.concat(OF_DATABASE.stream(), PoolFields.OF_DATABASES.stream())
             .toList();
 
     private static final String NAME_RULE =

@@ -49,9 +49,9 @@ public final class RoleReader {
             "expire_in",
             "expire_at",
             "parameters");
-    private static final List<String> LATER = List.of("pool_size", "search_path");
+    public static final List<String> LATER = List.of("pool_size", "search_path");
 
-    private static final List<String> ACTED_ON =
+    public static final List<String> ACTED_ON =
             Stream.concat(OF_ROLE.stream(), PoolFields.OF_USERS.stream()).toList();
 
     /** Pigsty's group roles. They are created, without login, when the inventory mentions one. */

@@ -16,24 +16,12 @@ public final class Declarations {
     private Declarations() {}
 
     public static DeclaredCluster with(DeclaredCluster declared, ClusterSettings settings) {
-        return with(
-                declared,
-                new ClusterSpec(
+        return declared.withSpec(new ClusterSpec(
                         declared.spec().name(), settings, declared.spec().instances()));
     }
 
     public static DeclaredCluster with(DeclaredCluster declared, List<InstanceSpec> instances) {
-        return with(
-                declared,
-                new ClusterSpec(declared.spec().name(), declared.spec().settings(), instances));
-    }
-
-    private static DeclaredCluster with(DeclaredCluster declared, ClusterSpec other) {
-        return declared.withSpec(other);
-    }
-
-    static DeclaredCluster withRestPassword(DeclaredCluster declared, Secret password) {
-        return declared.withRestPassword(Optional.of(password));
+        return declared.withSpec(new ClusterSpec(declared.spec().name(), declared.spec().settings(), instances));
     }
 
     public static boolean isThere(ClusterState state) {

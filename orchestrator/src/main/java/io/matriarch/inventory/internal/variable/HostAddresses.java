@@ -239,7 +239,8 @@ public final class HostAddresses {
         return addresses.stream().map(NodeAddress::value).collect(Collectors.joining(", "));
     }
 
-    private static Optional<NodeAddress> literal(String text) {
+    /** Empty unless the text is an IP address. */
+    public static Optional<NodeAddress> literal(String text) {
         try {
             return Optional.of(new NodeAddress(text));
         } catch (IllegalArgumentException noAddress) {

@@ -63,10 +63,6 @@ public final class HostLineReader {
     private static Optional<NodeAddress> address(String word, HostVariables host) {
         var text =
                 word.equals(ADMIN) ? host.get("admin_ip").flatMap(Value::text).orElse(word) : word;
-        try {
-            return Optional.of(new NodeAddress(text)).filter(NodeAddress::isOfOneMachine);
-        } catch (IllegalArgumentException noAddress) {
-            return Optional.empty();
-        }
+        return HostAddresses.literal(text).filter(NodeAddress::isOfOneMachine);
     }
 }

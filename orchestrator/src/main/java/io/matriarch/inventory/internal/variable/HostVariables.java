@@ -134,7 +134,7 @@ public record HostVariables(
             }
             all.add(host);
         }
-        return all;
+        return List.copyOf(all);
     }
 
     /** Applies {@code change} to the variables, and to the inherited values that they override. */

@@ -1,5 +1,6 @@
 package io.matriarch.inventory.internal.variable;
 
+import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.function.Function;
  * @param compared in scope CLUSTER: what a host is compared with the primary by, for a notice
  * @param fixed whether it cannot be changed after the cluster is created
  */
+@Withers
 public record InventoryKey(
         String name,
         Scope scope,
@@ -21,7 +23,7 @@ public record InventoryKey(
         String meaning,
         Optional<Function<ClusterSettings, String>> shown,
         Optional<Function<ClusterSettings, Object>> compared,
-        boolean fixed) {
+        boolean fixed) implements InventoryKeyBuilder.With {
 
     /** Where a key may have different values. */
     public enum Scope {
@@ -50,21 +52,20 @@ public record InventoryKey(
         }
     }
 
-    static InventoryKey of(String name, Scope scope, Object byDefault, String meaning) {
+    static InventoryKey key(String name, Scope scope, Object byDefault, String meaning) {
         return new InventoryKey(name, scope, byDefault.toString(), meaning, Optional.empty(), Optional.empty(), false);
     }
 
     InventoryKey shownAs(Function<ClusterSettings, ?> value) {
-        return new InventoryKey(
-                name, scope, byDefault, meaning, Optional.of(value.andThen(InventoryKey::text)), compared, fixed);
+        return withShown(Optional.of(value.andThen(InventoryKey::text)));
     }
 
     InventoryKey comparedBy(Function<ClusterSettings, Object> value) {
-        return new InventoryKey(name, scope, byDefault, meaning, shown, Optional.of(value), fixed);
+        return withCompared(Optional.of(value));
     }
 
     InventoryKey fixedAtBuild() {
-        return new InventoryKey(name, scope, byDefault, meaning, shown, compared, true);
+        return withFixed(true);
     }
 
     /** Whether two hosts of a cluster contradict each other in this key. */

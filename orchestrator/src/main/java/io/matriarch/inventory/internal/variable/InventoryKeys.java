@@ -1,5 +1,6 @@
 package io.matriarch.inventory.internal.variable;
 
+import static io.matriarch.inventory.internal.variable.InventoryKey.key;
 import static io.matriarch.inventory.internal.variable.InventoryKey.Scope.CLUSTER;
 import static io.matriarch.inventory.internal.variable.InventoryKey.Scope.CLUSTER_OR_HOST;
 import static io.matriarch.inventory.internal.variable.InventoryKey.Scope.HOST;
@@ -413,10 +414,6 @@ public final class InventoryKeys {
                 "pgbackrest_init_backup", CLUSTER, true, "Take an initial backup as soon as the cluster is created."));
         declare(key("pg_crontab", CLUSTER, "", "Backup schedule, or `off`; by default a full backup at 01:00 UTC."));
         declare(key("node_crontab", CLUSTER, "", "Backup schedule, if there is no `pg_crontab`."));
-    }
-
-    private static InventoryKey key(String name, Scope scope, Object byDefault, String meaning) {
-        return InventoryKey.of(name, scope, byDefault, meaning);
     }
 
     private static void declare(InventoryKey key) {

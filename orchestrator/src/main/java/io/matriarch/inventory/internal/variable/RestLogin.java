@@ -39,8 +39,7 @@ public final class RestLogin {
                 NamedSetting.REST_USER.key(),
                 (_, _) -> user.filter(_ -> keeps || password.isPresent()).orElse(null));
         var next = Declarations.with(cluster, settings.withNamed(named));
-        return password.map(secret -> Declarations.withRestPassword(next, secret))
-                .orElse(next);
+        return next.withRestPassword(password.or(next::restPassword));
     }
 
     /** For a client that collects the secrets of an inventory whose host names only the server can resolve. */

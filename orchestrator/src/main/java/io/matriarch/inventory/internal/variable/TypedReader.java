@@ -196,7 +196,7 @@ public final class TypedReader {
         for (var item : sequence.items()) {
             items.add(value.item(items.size(), item));
         }
-        return items;
+        return List.copyOf(items);
     }
 
     /** A mapping; absent when there is none. */
