@@ -70,7 +70,7 @@ final class HttpApiReferenceTest {
                 "// %s\n\n%s".formatted(GeneratedPage.notice(SOURCE), ConsoleTypes.of(api)));
     }
 
-    /** So that a new record is published under a name that somebody chose, and with its descriptions. */
+    /** A new record must be published under a chosen name, and with its descriptions. */
     @Test
     void onlyTheReplayedStateHasTypesWithoutASchemaAnnotation() {
         var published = api.at("/components/schemas")

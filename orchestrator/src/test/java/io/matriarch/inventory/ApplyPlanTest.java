@@ -103,7 +103,7 @@ public class ApplyPlanTest {
                         "orders: add orders-2 on 10.1.0.2 (replica)");
     }
 
-    /** Whoever tries it first shall see all that would happen. */
+    /** A dry run must show everything that would happen. */
     @ParameterizedTest
     @ValueSource(
             strings = {

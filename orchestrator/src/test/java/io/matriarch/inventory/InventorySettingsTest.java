@@ -526,7 +526,7 @@ class InventorySettingsTest {
                 .contains("the superuser is always postgres");
     }
 
-    /** Most inventories of the distribution say no more of them than that. */
+    /** Most Pigsty inventories declare no more than this. */
     @Test
     void makesTheAdministratorAndTheMonitorWhosePasswordsAreDeclared() {
         var administrator = new RoleName("dbuser_dba");

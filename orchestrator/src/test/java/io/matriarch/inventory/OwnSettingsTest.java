@@ -78,7 +78,7 @@ class OwnSettingsTest {
         assertThat(on(1, spec).around().pooler().flatMap(PoolerSpec::access)).isPresent();
     }
 
-    /** With less of it than its primary has a standby does not start, and anybody's primary may be another tomorrow. */
+    /** A standby does not start with a lower value than its primary's, and any member can become the primary. */
     @Test
     void whatAStandbyNeedsAsMuchOfAsItsPrimaryIsTheSameOnAll() {
         var text = besides(

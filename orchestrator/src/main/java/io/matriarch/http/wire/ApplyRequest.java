@@ -47,7 +47,7 @@ public record ApplyRequest(
         this(file, text, dryRun, files, Optional.empty());
     }
 
-    /** The same question without the wish that anything be done. */
+    /** This request as a dry run for all clusters. */
     public ApplyRequest asDryRun() {
         return new ApplyRequest(file, text, Optional.of(true), files, strict, Optional.empty(), secrets);
     }
@@ -57,7 +57,7 @@ public record ApplyRequest(
         return new ApplyRequest(file, text, dryRun, files, strict, Optional.of(cluster), secrets);
     }
 
-    /** The same with what the client has resolved. */
+    /** With the secrets that the client has resolved. */
     public ApplyRequest withSecrets(SortedMap<String, Secret> resolved) {
         return new ApplyRequest(
                 file, text, dryRun, files, strict, after, Optional.of(resolved).filter(some -> !some.isEmpty()));

@@ -141,7 +141,7 @@ class ApplyResourceTest {
         assertThat(apply(INVENTORY, false).status()).isEqualTo(202);
         assertThat(api.secrets.get(NEW, "role/former")).isEmpty();
 
-        // Whoever forgets them only now has heard of the removal, and not of what came after it.
+        // A late cleanup knows of the removal, but not of the events after it.
         api.secrets.forget(NEW, 3);
         assertThat(api.secrets.get(NEW, "role/app")).contains(new Secret("hunter2"));
     }

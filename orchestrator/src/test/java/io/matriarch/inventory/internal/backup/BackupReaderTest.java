@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class BackupReaderTest {
 
-    /** As inventories of the distribution have it. */
+    /** As in Pigsty's inventories. */
     private static final String[] MINIO = {
         "pgbackrest_method: minio",
         "pgbackrest_repo:",

@@ -106,7 +106,7 @@ class UpstreamReaderTest {
                 .contains(new UpstreamSpec(new NodeAddress("10.1.0.1"), 5436));
     }
 
-    /** What the distribution calls a delayed cluster. */
+    /** What Pigsty calls a delayed cluster. */
     @Test
     void aWholeStandbyClusterMayBeLate() {
         var copy =
