@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import com.google.common.hash.Hashing;
 import io.matriarch.agent.callback.CallbackRunner;
 import io.matriarch.agent.identity.IdentityGuard;
 import io.matriarch.agent.internal.deadman.DeadmanLink;
@@ -333,21 +334,16 @@ public final class AgentMain {
 
     /** The beginning of the hash of the jar that runs, as those who install it reckon it; a word when it is no jar. */
     private static String build() throws IOException {
-        try {
-            var jar = ClassPath.entryOf(AgentMain.class);
-            if (!Files.isRegularFile(jar)) {
-                return "classes";
-            }
-            // Those who uploaded it put the hash into its name: no need to read 60 MB before the first look at the
-            // server.
-            var name = String.valueOf(jar.getFileName());
-            if (name.matches("matriarch-[0-9a-f]{16}\\.jar")) {
-                return name.substring("matriarch-".length(), "matriarch-".length() + BUILD_DIGITS);
-            }
-            var digest = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));
-            return HexFormat.of().formatHex(digest).substring(0, BUILD_DIGITS);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
+        var jar = ClassPath.entryOf(AgentMain.class);
+        if (!Files.isRegularFile(jar)) {
+            return "classes";
         }
+        // Those who uploaded it put the hash into its name: no need to read 60 MB before the first look at the
+        // server.
+        var name = String.valueOf(jar.getFileName());
+        if (name.matches("matriarch-[0-9a-f]{16}\\.jar")) {
+            return name.substring("matriarch-".length(), "matriarch-".length() + BUILD_DIGITS);
+        }
+        return Hashing.sha256().hashBytes(Files.readAllBytes(jar)).toString().substring(0, BUILD_DIGITS);
     }
 }

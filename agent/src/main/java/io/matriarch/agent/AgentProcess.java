@@ -201,7 +201,7 @@ final class AgentProcess {
                             .routedTo(around.sidecars().serviceTargets())
                             .with(around.sidecars().connected()),
                     state -> {
-                        led = state.lastLed(led, ticker.nanos());
+                        led = new Availability(state).lastLed(led, ticker.nanos());
                         server.handsOff(state.config().keepsHandsOff());
                         state.pledge().assignment().ifPresent(server::assigned);
                         snapshot.set(seen(state, publisher));
@@ -360,7 +360,7 @@ final class AgentProcess {
                         state.config(),
                         state.authorityUntilNanos(),
                         state.isWithoutLeaseAt(ticker.nanos()),
-                        state.serverAwayAt(ticker.nanos()).orElse(false),
+                        new Availability(state).serverAwayAt(ticker.nanos()).orElse(false),
                         led,
                         state.leader(),
                         ticker.nanos(),

@@ -1,7 +1,6 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.AgentState.Archive;
-import io.matriarch.agent.AgentState.Archive.Job;
+import io.matriarch.agent.Archive.Job;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.protocol.agent.AgentReport;
@@ -122,7 +121,7 @@ final class Archiving {
     }
 
     static void seen(Turn turn, IntegrityReport report) {
-        turn.archive = turn.archive.with(report);
+        turn.archive = turn.archive.withIntegrity(report);
     }
 
     static void progressed(Turn turn, long id, Progress progress) {

@@ -36,7 +36,7 @@ record Around(
     /** From now on {@code ear} hears what is wrong around PostgreSQL, each time that it changes, and of software that has come. */
     void begin(Consumer<Input> ear) {
         troubles.listen(all -> ear.accept(
-                new Input.Surrounded(all.stream().map(Condition::trouble).toList(), all)));
+                new Input.Surrounded(all)));
         extensions.begin(() -> ear.accept(new Input.Supplied()));
         etcd.start();
     }
@@ -64,9 +64,9 @@ record Around(
             sidecars.consider(new Situation(
                     config,
                     state.leader(),
-                    state.isBetweenLeaders() || clients.areHeld(),
-                    Member.statusIn(config).map(_ -> false).or(() -> state.serverAwayAt(nowNanos)),
-                    state.isToRest(),
+                    new Availability(state).isBetweenLeaders() || clients.areHeld(),
+                    Member.statusIn(config).map(_ -> false).or(() -> new Availability(state).serverAwayAt(nowNanos)),
+                    new Availability(state).isToRest(),
                     clients.target(),
                     succession(state)));
         }
@@ -76,7 +76,7 @@ record Around(
     static boolean rejoins(AgentState state) {
         var seen = state.server().seen().state();
         return state.pledge().assignment().isPresent()
-                && !state.isToRest()
+                && !new Availability(state).isToRest()
                 && state.config().members().size() > 1
                 // A host that returns from maintenance is judged by its proxies too.
                 && Member.statusIn(state.config()).isEmpty()

@@ -109,7 +109,7 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
     @Override
     public void after(Duration delay, Runnable step) {
         try {
-            var unused = thread.schedule(() -> run(step), delay.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = thread.schedule(() -> run(step), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
             LOG.debug("the agent exits; a step of the decider is dropped");
         }

@@ -1,6 +1,5 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.AgentState.Errand;
 import io.matriarch.protocol.agent.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;

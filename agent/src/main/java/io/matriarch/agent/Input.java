@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.rest.MemberProbeResult;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.rest.MemberProbe;
@@ -54,7 +55,7 @@ public sealed interface Input {
     record Probed(long id, Optional<HostProbe> result) implements Input {}
 
     /** The probe of one member has ended. All probes of a round have the same id. */
-    record MemberProbed(long id, MemberProbe.Result result) implements Input {}
+    record MemberProbed(long id, MemberProbeResult result) implements Input {}
 
     /** A work has ended, or a kill. */
     record Ended(long id, WorkResult result) implements Input {}
@@ -81,9 +82,8 @@ public sealed interface Input {
     record DeadlineAcknowledged(long untilNanos) implements Input {}
 
     /** This is wrong with the programs around PostgreSQL now, for people. */
-    record Surrounded(List<String> troubles, List<Condition> conditions) implements Input {
+    record Surrounded(List<Condition> conditions) implements Input {
         public Surrounded {
-            troubles = List.copyOf(troubles);
             conditions = List.copyOf(conditions);
         }
     }

@@ -1,5 +1,7 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.rest.MemberProbeResult;
+import io.matriarch.protocol.Withers;
 import io.matriarch.agent.rest.MemberProbe;
 import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.lease.LeaderLease.Acquisition;
@@ -26,13 +28,15 @@ import java.util.Optional;
  * @param endedNanos when this agent last told the watchdog to end an early freeze, which is also its first order of that kind
  * @param outdated the last epoch of this primary in which a member has named a later one
  */
+@Withers
 record Isolation(
         long contactNanos,
         Round round,
         Optional<Long> unansweredNanos,
         Optional<Long> frozenUntil,
         Optional<Long> endedNanos,
-        Optional<Epoch> outdated) {
+        Optional<Epoch> outdated)
+        implements IsolationBuilder.With {
 
     private static final Duration SHORTEST_DELAY = Duration.ofSeconds(2);
 
@@ -161,8 +165,7 @@ record Isolation(
         }
         var members = others(turn);
         var round = new Round(turn.nextId(), turn.now, members.size(), false);
-        turn.isolation = new Isolation(
-                own.contactNanos, round, own.unansweredNanos, own.frozenUntil, own.endedNanos, own.outdated);
+        turn.isolation = own.withRound(round);
         members.forEach(member -> turn.act(new Action.ProbeMember(round.id, member, ROUND)));
         askOrchestrators(turn);
     }
@@ -202,14 +205,8 @@ record Isolation(
                 own.round.pending - 1,
                 own.round.confirms || named.equals(Optional.of(epoch)));
         var failed = round.pending == 0 && round.sentNanos - own.contactNanos > 0;
-        turn.isolation = new Isolation(
-                own.contactNanos,
-                round,
-                failed ? Optional.of(round.sentNanos) : own.unansweredNanos,
-                own.frozenUntil,
-                own.endedNanos,
-                isLater ? Optional.of(epoch) : own.outdated);
-        if (!isLater && !(probed.result() instanceof MemberProbe.Result.NoAnswer)) {
+        turn.isolation = own.with().round(round).unansweredNanos(failed ? Optional.of(round.sentNanos) : own.unansweredNanos).outdated(isLater ? Optional.of(epoch) : own.outdated).build();
+        if (!isLater && !(probed.result() instanceof MemberProbeResult.NoAnswer)) {
             // The result can come a request's timeout after the handshake.
             reachedAt(turn, round.sentNanos);
         }
@@ -218,8 +215,8 @@ record Isolation(
         }
     }
 
-    private static Optional<Epoch> epochOfThisSystem(Turn turn, MemberProbe.Result result) {
-        return result instanceof MemberProbe.Result.Accepted(var system, var epoch)
+    private static Optional<Epoch> epochOfThisSystem(Turn turn, MemberProbeResult result) {
+        return result instanceof MemberProbeResult.Accepted(var system, var epoch)
                         && turn.pledge.assignment().orElse(null) instanceof Lead lead
                         && lead.system().equals(Optional.of(system))
                 ? Optional.of(epoch)
@@ -256,7 +253,7 @@ record Isolation(
         var own = turn.isolation;
         var contact = nanos - own.contactNanos > 0 ? nanos : own.contactNanos;
         turn.isolation =
-                new Isolation(contact, own.round, Optional.empty(), own.frozenUntil, own.endedNanos, own.outdated);
+                own.with().contactNanos(contact).unansweredNanos(Optional.empty()).build();
     }
 
     /** A synchronous standby, etcd or a decider has answered, and knows of no later epoch. */
@@ -282,7 +279,7 @@ record Isolation(
     private static void order(Turn turn, @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Long> until) {
         var own = turn.isolation;
         var ended = until.isEmpty() ? Optional.of(turn.now) : own.endedNanos;
-        turn.isolation = new Isolation(own.contactNanos, own.round, own.unansweredNanos, until, ended, own.outdated);
+        turn.isolation = own.with().frozenUntil(until).endedNanos(ended).build();
         turn.act(new Action.FreezeUntil(until.orElse(turn.now)));
     }
 }

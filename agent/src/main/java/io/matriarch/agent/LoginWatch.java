@@ -28,7 +28,7 @@ final class LoginWatch implements AutoCloseable {
     /** Called after each step of the agent. */
     void consider(AgentState state) {
         var server = state.server();
-        if (shouldAcceptLogins(server, state.duty()) && !state.config().keepsHandsOff()) {
+        if (server.shouldAcceptLogins(state.duty()) && !state.config().keepsHandsOff()) {
             var applied = server.seen().isWritable()
                     && server.converged()
                     && state.duty().isIdle()
@@ -38,16 +38,6 @@ final class LoginWatch implements AutoCloseable {
         } else {
             probe.suspend();
         }
-    }
-
-    static boolean shouldAcceptLogins(ServerView server, AgentState.Duty duty) {
-        var state = server.seen().state();
-        return server.isUp()
-                && !server.doomed()
-                && !FrozenPrimary.isShownBy(server.seen())
-                && !duty.isStarting()
-                && !duty.isStopping()
-                && (state == ServerState.RUNNING || state == ServerState.UNKNOWN);
     }
 
     @Override

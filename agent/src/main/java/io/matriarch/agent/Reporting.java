@@ -1,7 +1,7 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.AgentState.Busy;
-import io.matriarch.agent.AgentState.Wanted;
+import io.matriarch.agent.Duty.Busy;
+import io.matriarch.agent.Watch.Wanted;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.ServerLog;

@@ -32,34 +32,34 @@ final class ServerNews {
     /** What the postmaster has left behind is ended at once; nobody has to look for that. */
     static void exited(Turn turn) {
         var crashed = turn.server.isUp() && !turn.duty.isStarting() && !turn.duty.isStopping();
-        turn.server = turn.server.with(d -> {
-            d.exitHeard = true;
-            d.doomed |= crashed;
-            d.crashed |= crashed;
-            d.seen = crashed ? d.seen.failed("the postmaster has exited") : d.seen;
-        });
+        turn.server = turn.server.with()
+                .exitHeard(true)
+                .doomed(turn.server.doomed() || crashed)
+                .crashed(turn.server.crashed() || crashed)
+                .seen(crashed ? turn.server.seen().failed("the postmaster has exited") : turn.server.seen())
+                .build();
         if (!crashed) {
             Reporting.pollNow(turn);
         }
     }
 
     static void explained(Turn turn, String cause) {
-        turn.server = turn.server.with(d -> d.crashCause = Optional.of(d.crashCause.orElse(cause)));
+        turn.server = turn.server.withCrashCause(Optional.of(turn.server.crashCause().orElse(cause)));
     }
 
     /** Such a server is killed and counts as crashed; but not a primary that could be neither started again nor replaced without etcd. */
     static void loginsFail(Turn turn, Input.LoginsFail failure) {
         if (failure.sinceNanos() == turn.server.sinceNanos()
-                && LoginWatch.shouldAcceptLogins(turn.server, turn.duty)
+                && turn.server.shouldAcceptLogins(turn.duty)
                 && !turn.config.paused().orElse(false)
                 && !turn.config.keepsHandsOff()
                 && (!turn.isToLead() || LeaseKeeping.valid(turn).isPresent())) {
-            turn.server = turn.server.with(d -> {
-                d.doomed = true;
-                d.crashed = true;
-                d.crashCause = Optional.of("its agent killed it because " + failure.cause());
-                d.seen = d.seen.failed(failure.cause());
-            });
+            turn.server = turn.server.with()
+                .doomed(true)
+                .crashed(true)
+                .crashCause(Optional.of("its agent killed it because " + failure.cause()))
+                .seen(turn.server.seen().failed(failure.cause()))
+                .build();
         }
     }
 
@@ -72,20 +72,20 @@ final class ServerNews {
                 if (hasProcess(report)) {
                     // Somebody else has started it. It may be a primary, so it is held to A1 until it is known not to
                     // be.
-                    turn.server = ServerView.unseen(turn.now).with(d -> {
-                        d.trustFrom = turn.server.trustFrom();
-                        d.deadline = turn.server.deadline().withoutServer();
-                        d.mayWrite = !HandsOff.allowsStartOf(turn, report);
-                    });
+                    turn.server = ServerView.unseen(turn.now).with()
+                .trustFrom(turn.server.trustFrom())
+                .deadline(turn.server.deadline().withoutServer())
+                .mayWrite(!HandsOff.allowsStartOf(turn, report))
+                .build();
                 } else if (hasDataAgain(turn, report)) {
                     changedOnDisk(turn);
                     RepairProgress.endBackoff(turn);
                 } else {
                     // A disk that was full when it ended may have room again.
-                    turn.server = turn.server.with(d -> d.seen = report.failure()
-                            .filter(_ -> d.crashed)
-                            .map(d.seen::quoting)
-                            .orElse(d.seen)
+                    turn.server = turn.server.withSeen(report.failure()
+                            .filter(_ -> turn.server.crashed())
+                            .map(turn.server.seen()::quoting)
+                            .orElse(turn.server.seen())
                             .withSupplies(report.supplies().disks()));
                 }
             }
@@ -126,21 +126,21 @@ final class ServerNews {
         var applies = applies(turn.server.seen(), report);
         var gathering = isGathering(turn, report);
         var inDoubt = gathering || areSlotsInDoubt(turn, report);
-        turn.server = turn.server.with(d -> {
-            d.gatheredNanos = gathering ? turn.now : d.gatheredNanos;
-            d.converged &= !inDoubt;
-            d.appliedNanos = applies ? turn.now : d.appliedNanos;
-            d.seen = report;
-            d.storage = d.storage.withWal(d.storage.wal().after(report));
-            d.streamedIn = d.following
+        turn.server = turn.server.with()
+                .gatheredNanos(gathering ? turn.now : turn.server.gatheredNanos())
+                .converged(turn.server.converged() && !inDoubt)
+                .appliedNanos(applies ? turn.now : turn.server.appliedNanos())
+                .seen(report)
+                .storage(turn.server.storage().withWal(turn.server.storage().wal().after(report)))
+                .streamedIn(turn.server.following()
                     .filter(leader -> streamsFrom(report, leader))
                     .flatMap(Upstream::epoch)
-                    .or(() -> turn.server.streamedIn());
-            d.mayWrite |= report.isWritable();
-            d.doomed |= gone;
-            d.crashed |= gone;
-            d.exitHeard = false;
-        });
+                    .or(() -> turn.server.streamedIn()))
+                .mayWrite(turn.server.mayWrite() || report.isWritable())
+                .doomed(turn.server.doomed() || gone)
+                .crashed(turn.server.crashed() || gone)
+                .exitHeard(false)
+                .build();
     }
 
     /**
@@ -200,7 +200,7 @@ final class ServerNews {
                 && report.upstream().filter(PostgresReport.Upstream::streaming).isPresent();
     }
 
-    /** It may have been told of another and still stream from the one before. */
+    /** After a change of upstream it may still stream from the previous one. */
     private static boolean streamsFrom(PostgresReport report, Upstream leader) {
         return report.upstream()
                 .filter(PostgresReport.Upstream::streaming)
@@ -238,29 +238,29 @@ final class ServerNews {
             turn.server = turn.server.up(work.givesWrites(), turn.now);
         }
         if (work.leadsElsewhere()) {
-            turn.server = turn.server.with(d -> d.detached = false);
+            turn.server = turn.server.withDetached(false);
         }
         if (!work.runsBeside()) {
-            turn.server = turn.server.with(d -> {
-                d.mayWrite |= work.givesWrites();
-                d.trustFrom = id;
-            });
+            turn.server = turn.server.with()
+                .mayWrite(turn.server.mayWrite() || work.givesWrites())
+                .trustFrom(id)
+                .build();
         }
     }
 
     static void killBegan(Turn turn, long id) {
-        turn.server = turn.server.with(d -> d.trustFrom = id);
+        turn.server = turn.server.withTrustFrom(id);
     }
 
     /** A kill has ended without proof that no process is left, so the last poll says nothing any more. */
     static void mayHaveSurvived(Turn turn) {
-        turn.server = turn.server.with(d -> d.seen = PostgresReport.of(ServerState.UNKNOWN)
-                .withSupplies(d.seen.supplies().disks()));
+        turn.server = turn.server.withSeen(PostgresReport.of(ServerState.UNKNOWN)
+                .withSupplies(turn.server.seen().supplies().disks()));
     }
 
     /** No process is left, and that is not a crash. */
     static void stopped(Turn turn) {
-        turn.server = turn.server.with(d -> d.crashed = false);
+        turn.server = turn.server.withCrashed(false);
         wentDown(turn);
     }
 
@@ -273,39 +273,39 @@ final class ServerNews {
     /** Polls that began before this moment tell nothing about the server as it is now. */
     static void distrustOlder(Turn turn) {
         var id = turn.nextId();
-        turn.server = turn.server.with(d -> d.trustFrom = id);
+        turn.server = turn.server.withTrustFrom(id);
         Reporting.pollNow(turn);
     }
 
     /** A new assignment for a stopped server is the orchestrator's decision on what follows its crash. */
     static void reassigned(Turn turn) {
-        turn.server = turn.server.with(d -> {
-            d.bidden = turn.server.isDown();
-            d.storage = d.storage.reassigned();
-        });
+        turn.server = turn.server.with()
+                .bidden(turn.server.isDown())
+                .storage(turn.server.storage().reassigned())
+                .build();
     }
 
     static void deciderConnected(Turn turn) {
-        turn.server = turn.server.with(d -> d.assignment = d.assignment.connected(turn.now));
+        turn.server = turn.server.withAssignment(turn.server.assignment().connected(turn.now));
     }
 
     static void assigned(Turn turn) {
-        turn.server = turn.server.with(d -> d.assignment = d.assignment.received(turn.now));
+        turn.server = turn.server.withAssignment(turn.server.assignment().received(turn.now));
     }
 
     static void deadlineChanged(Turn turn, WriteDeadline next) {
         if (!next.equals(turn.server.deadline())) {
-            turn.server = turn.server.with(d -> d.deadline = next);
+            turn.server = turn.server.withDeadline(next);
         }
     }
 
     static void frozen(Turn turn) {
-        turn.server = turn.server.with(d -> d.seen = FrozenPrimary.report(d.seen));
+        turn.server = turn.server.withSeen(FrozenPrimary.report(turn.server.seen()));
     }
 
     /** Work on its slots and roles may have timed out during the freeze. */
     static void thawed(Turn turn) {
-        turn.server = turn.server.with(d -> d.converged = false);
+        turn.server = turn.server.withConverged(false);
         distrustOlder(turn);
     }
 
@@ -322,55 +322,55 @@ final class ServerNews {
     }
 
     static void storageChanged(Turn turn, StorageView next) {
-        turn.server = turn.server.with(d -> d.storage = next);
+        turn.server = turn.server.withStorage(next);
     }
 
     /** See {@link LeaseKeeping#isAffirmed}. */
     static void restartAffirmed(Turn turn) {
-        turn.server = turn.server.with(d -> d.affirmed = true);
+        turn.server = turn.server.withAffirmed(true);
     }
 
     static void blockedReplayChecked(Turn turn) {
-        turn.server = turn.server.with(d -> d.blockCheckedNanos = turn.now);
+        turn.server = turn.server.withBlockCheckedNanos(turn.now);
     }
 
     static void updateDemotionDeadline(Turn turn) {
         var next = Resignation.deadline(turn);
         if (!next.equals(turn.server.resignsAt())) {
-            turn.server = turn.server.with(d -> d.resignsAt = next);
+            turn.server = turn.server.withResignsAt(next);
         }
     }
 
     /** An operator may have changed the data directory or the upstream. */
     static void changedByHand(Turn turn) {
-        turn.server = turn.server.with(d -> {
-            d.directory = Optional.empty();
-            d.endSought = false;
-            d.storage = StorageView.NONE;
-            d.endOfWal = Optional.empty();
-            d.following = Optional.empty();
-        });
+        turn.server = turn.server.with()
+                .directory(Optional.empty())
+                .endSought(false)
+                .storage(StorageView.NONE)
+                .endOfWal(Optional.empty())
+                .following(Optional.empty())
+                .build();
     }
 
     static void endOfWalFound(Turn turn, WorkResult.EndOfWal found) {
-        turn.server = turn.server.with(d -> {
-            d.endSought = true;
-            d.endOfWal = found.position();
-        });
+        turn.server = turn.server.with()
+                .endSought(true)
+                .endOfWal(found.position())
+                .build();
     }
 
     static void adopted(Turn turn, boolean running) {
         if (!running && turn.server.deadline().wasFrozenByWatchdog(turn.server.sinceNanos())) {
-            // Frozen backends can outlive their postmaster, and the watchdog continues them when it is told to rest.
+            // Frozen backends can outlive their postmaster, and the watchdog continues them when it is disarmed.
             adopted(turn, true);
             exited(turn);
             return;
         }
-        turn.server = turn.server.with(d -> {
-            d.presence = running ? Presence.UP : Presence.DOWN;
-            d.mayWrite = running && (d.mayWrite || !turn.config.keepsHandsOff());
-            d.sinceNanos = turn.now;
-        });
+        turn.server = turn.server.with()
+                .presence(running ? Presence.UP : Presence.DOWN)
+                .mayWrite(running && (turn.server.mayWrite() || !turn.config.keepsHandsOff()))
+                .sinceNanos(turn.now)
+                .build();
         if (running && turn.server.deadline().isFrozen()) {
             frozen(turn);
         }
@@ -380,12 +380,12 @@ final class ServerNews {
     static void inspected(Turn turn, DataDirectory directory) {
         var standby = directory instanceof DataDirectory.Present whole && whole.standby();
         var unclean = directory instanceof DataDirectory.Present whole && !whole.standby() && !whole.cleanlyShutDown();
-        turn.server = turn.server.with(d -> {
-            d.directory = Optional.of(directory);
-            d.mayWrite &= !standby;
-            // Found so; a server that went down under our eyes has told how.
-            d.crashed |= unclean && d.presence == Presence.DOWN && d.seen.state() == ServerState.UNKNOWN;
-        });
+        turn.server = turn.server.with()
+                .directory(Optional.of(directory))
+                .mayWrite(turn.server.mayWrite() && !standby)
+                // Only for a server that was found stopped. For any other the agent has seen how it ended.
+            .crashed(turn.server.crashed() || (unclean && turn.server.presence() == Presence.DOWN && turn.server.seen().state() == ServerState.UNKNOWN))
+                .build();
     }
 
     static void done(Turn turn, ServerWork work) {
@@ -398,40 +398,40 @@ final class ServerNews {
             }
             case ServerWork.Promote _ -> {
                 if (turn.server.isUp() && !turn.server.doomed()) {
-                    turn.server = turn.server.with(d -> {
-                        d.seen = promoted(d.seen);
-                        d.gatheredNanos = turn.now;
-                        d.converged = false;
-                    });
+                    turn.server = turn.server.with()
+                .seen(promoted(turn.server.seen()))
+                .gatheredNanos(turn.now)
+                .converged(false)
+                .build();
                 }
             }
             case ServerWork.Follow(var leader) -> {
                 follows(turn, leader);
                 // Once it streams there is no hurry any more, and its configuration says so.
-                turn.server = turn.server.with(d -> d.converged = false);
+                turn.server = turn.server.withConverged(false);
             }
             case ServerWork.Detach _ ->
-                turn.server = turn.server.with(d -> {
-                    d.following = Optional.empty();
-                    d.detached = true;
-                    // Where its WAL ends is to be seen after that.
-                    d.seen = d.seen.withoutPosition();
-                });
+                turn.server = turn.server.with()
+                .following(Optional.empty())
+                .detached(true)
+                // The end of its WAL has to come from a later poll.
+                    .seen(turn.server.seen().withoutPosition())
+                .build();
             case ServerWork.Initialize _, ServerWork.TakeRestored _, ServerWork.Rewind _, ServerWork.DeleteData _ ->
                 changedOnDisk(turn);
             case ServerWork.Clone _ -> {
-                turn.server = turn.server.with(d -> d.leftover = true);
+                turn.server = turn.server.withLeftover(true);
                 changedOnDisk(turn);
             }
             case ServerWork.Converge _ -> converged(turn);
-            case ServerWork.DiscardReplaced _ -> turn.server = turn.server.with(d -> d.leftover = false);
+            case ServerWork.DiscardReplaced _ -> turn.server = turn.server.withLeftover(false);
             case ServerWork.Reconfigure _ ->
-                turn.server = turn.server.with(d -> {
-                    d.converged = false;
-                    d.restoring = false;
-                });
+                turn.server = turn.server.with()
+                .converged(false)
+                .restoring(false)
+                .build();
             // What pg_control says has changed.
-            case ServerWork.Checkpoint _ -> turn.server = turn.server.with(d -> d.directory = Optional.empty());
+            case ServerWork.Checkpoint _ -> turn.server = turn.server.withDirectory(Optional.empty());
             case ServerWork.Count _,
                     ServerWork.OnStorage _,
                     ServerWork.Adopt _,
@@ -442,35 +442,35 @@ final class ServerNews {
     }
 
     private static void converged(Turn turn) {
-        turn.server = turn.server.with(d -> {
-            d.converged = true;
-            d.restoring = false;
-            d.convergedNanos = turn.now;
-        });
+        turn.server = turn.server.with()
+                .converged(true)
+                .restoring(false)
+                .convergedNanos(turn.now)
+                .build();
     }
 
     private static void follows(Turn turn, Upstream leader) {
-        turn.server = turn.server.with(d -> {
-            d.following = Optional.of(leader.after(CatchUp.NONE));
-            d.storage = d.storage.withWal(d.storage.wal().recheck());
-            d.restoring = leader.catchUp() == CatchUp.RESTORE_FROM_ARCHIVE;
-        });
+        turn.server = turn.server.with()
+                .following(Optional.of(leader.after(CatchUp.NONE)))
+                .storage(turn.server.storage().withWal(turn.server.storage().wal().recheck()))
+                .restoring(leader.catchUp() == CatchUp.RESTORE_FROM_ARCHIVE)
+                .build();
     }
 
     /** Whatever was known of the disk is not true any more. */
     private static void changedOnDisk(Turn turn) {
-        turn.server = turn.server.with(d -> {
-            d.directory = Optional.empty();
-            d.crashed = false;
-            d.storage = d.storage.withWal(WalIntegrity.UNCHECKED);
-            d.endWanted = false;
-            d.endSought = false;
-            d.endOfWal = Optional.empty();
-        });
+        turn.server = turn.server.with()
+                .directory(Optional.empty())
+                .crashed(false)
+                .storage(turn.server.storage().withWal(WalIntegrity.UNCHECKED))
+                .endWanted(false)
+                .endSought(false)
+                .endOfWal(Optional.empty())
+                .build();
     }
 
     private static void cameUp(Turn turn) {
-        turn.server = turn.server.with(d -> d.sinceNanos = turn.now);
+        turn.server = turn.server.withSinceNanos(turn.now);
     }
 
     private static PostgresReport promoted(PostgresReport before) {
@@ -490,9 +490,9 @@ final class ServerNews {
     static void failed(Turn turn, ServerWork work, String reason) {
         switch (work) {
             // What could not be stopped, or perhaps has started, is killed.
-            case ServerWork.Stop _ -> turn.server = turn.server.with(d -> d.doomed = d.presence == Presence.UP);
+            case ServerWork.Stop _ -> turn.server = turn.server.withDoomed(turn.server.presence() == Presence.UP);
             case ServerWork.StartPrimary _, ServerWork.StartStandby _, ServerWork.StartAlone _ ->
-                turn.server = turn.server.with(d -> d.doomed = true);
+                turn.server = turn.server.withDoomed(true);
             case ServerWork.Rewind _,
                     ServerWork.Clone _,
                     ServerWork.Initialize _,
@@ -506,13 +506,13 @@ final class ServerNews {
             }
             // It may take effect yet: then it streams no more from whom it did.
             case ServerWork.Follow _, ServerWork.Detach _ ->
-                turn.server = turn.server.with(d -> d.following = Optional.empty());
+                turn.server = turn.server.withFollowing(Optional.empty());
             // It may take effect yet.
-            case ServerWork.Promote _ -> turn.server = turn.server.with(d -> d.converged = false);
+            case ServerWork.Promote _ -> turn.server = turn.server.withConverged(false);
             // These cannot be decided otherwise; the next look says more.
             case ServerWork.Adopt _ -> adopted(turn, true);
             case ServerWork.Inspect _ -> inspected(turn, new DataDirectory.Unusable(reason));
-            case ServerWork.FindEndOfWal _ -> turn.server = turn.server.with(d -> d.endSought = true);
+            case ServerWork.FindEndOfWal _ -> turn.server = turn.server.withEndSought(true);
             case ServerWork.Count _,
                     ServerWork.OnStorage _,
                     ServerWork.DiscardReplaced _,

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Tracks the work under way on the server ({@link AgentState.Duty}) and hands each result to the owners of the state that it changes. Work
+ * Tracks the work under way on the server ({@link Duty}) and hands each result to the owners of the state that it changes. Work
  * begins in {@link Turn#serve} and {@link Turn#kill}.
  */
 final class ServerTasks {
@@ -81,7 +81,7 @@ final class ServerTasks {
         if (work instanceof ServerWork.Initialize && result instanceof WorkResult.Plain(Outcome.Done _)) {
             turn.duty
                     .busy()
-                    .flatMap(AgentState.Busy::progress)
+                    .flatMap(Duty.Busy::progress)
                     .flatMap(PostgresServer.Progress::recovered)
                     .ifPresent(recovered -> PersistentState.taskEnded(
                             turn,

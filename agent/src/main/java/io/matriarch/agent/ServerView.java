@@ -1,5 +1,7 @@
 package io.matriarch.agent;
 
+import io.matriarch.protocol.internal.report.FrozenPrimary;
+import io.matriarch.protocol.Withers;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -42,6 +44,7 @@ import java.util.function.Consumer;
  * @param storage what checks of its WAL have found
  * @param deadline whether it has a write deadline, and whether that has frozen it
  */
+@Withers
 record ServerView(
         Presence presence,
         Optional<DataDirectory> directory,
@@ -71,7 +74,8 @@ record ServerView(
         long blockCheckedNanos,
         long trustFrom,
         StorageView storage,
-        WriteDeadline deadline) {
+        WriteDeadline deadline)
+        implements ServerViewBuilder.With {
 
     /** Whether there are processes. */
     enum Presence {
@@ -137,156 +141,61 @@ record ServerView(
 
     /** Processes are there from now on, or may be. */
     ServerView up(boolean writes, long now) {
-        return with(d -> {
-            d.presence = Presence.UP;
-            d.deadline = deadline.withoutServer();
-            d.storage = storage.afterStartOrStop();
-            d.seen = PostgresReport.of(ServerState.UNKNOWN)
-                    .withSupplies(seen.supplies().disks());
-            d.mayWrite = writes;
-            d.doomed = false;
-            d.crashed = false;
-            d.crashCause = Optional.empty();
-            d.exitHeard = false;
-            d.endWanted = false;
-            d.endSought = false;
-            d.endOfWal = Optional.empty();
-            d.following = Optional.empty();
-            d.streamedIn = Optional.empty();
-            d.detached = false;
-            d.converged = false;
-            d.gatheredNanos = now;
-            d.sinceNanos = now;
-            d.appliedNanos = now;
-        });
+        return with()
+                .presence(Presence.UP)
+                .deadline(deadline.withoutServer())
+                .storage(storage.afterStartOrStop())
+                .seen(PostgresReport.of(ServerState.UNKNOWN)
+                    .withSupplies(seen.supplies().disks()))
+                .mayWrite(writes)
+                .doomed(false)
+                .crashed(false)
+                .crashCause(Optional.empty())
+                .exitHeard(false)
+                .endWanted(false)
+                .endSought(false)
+                .endOfWal(Optional.empty())
+                .following(Optional.empty())
+                .streamedIn(Optional.empty())
+                .detached(false)
+                .converged(false)
+                .gatheredNanos(now)
+                .sinceNanos(now)
+                .appliedNanos(now)
+                .build();
     }
 
     /** No process is left. */
     ServerView down(long now) {
-        return with(d -> {
-            d.endWanted = mayWrite && presence == Presence.UP;
-            d.presence = Presence.DOWN;
-            d.deadline = deadline.withoutServer();
-            d.storage = storage.afterStartOrStop();
-            d.directory = Optional.empty();
-            d.seen = PostgresReport.of(ServerState.STOPPED)
-                    .withSupplies(seen.supplies().disks());
-            d.mayWrite = false;
-            d.doomed = false;
-            d.endSought = false;
-            d.endOfWal = Optional.empty();
-            d.following = Optional.empty();
-            d.streamedIn = Optional.empty();
-            d.detached = false;
-            d.converged = false;
-            d.affirmed = false;
-            d.bidden = false;
-            d.sinceNanos = now;
-        });
+        return with()
+                .endWanted(mayWrite && presence == Presence.UP)
+                .presence(Presence.DOWN)
+                .deadline(deadline.withoutServer())
+                .storage(storage.afterStartOrStop())
+                .directory(Optional.empty())
+                .seen(PostgresReport.of(ServerState.STOPPED)
+                    .withSupplies(seen.supplies().disks()))
+                .mayWrite(false)
+                .doomed(false)
+                .endSought(false)
+                .endOfWal(Optional.empty())
+                .following(Optional.empty())
+                .streamedIn(Optional.empty())
+                .detached(false)
+                .converged(false)
+                .affirmed(false)
+                .bidden(false)
+                .sinceNanos(now)
+                .build();
     }
 
-    /** The same with some parts changed. */
-    ServerView with(Consumer<Draft> change) {
-        var draft = new Draft(this);
-        change.accept(draft);
-        return draft.view();
-    }
-
-    /** Parts to change. */
-    static final class Draft {
-        Presence presence;
-        Optional<DataDirectory> directory;
-        PostgresReport seen;
-        boolean mayWrite;
-        boolean doomed;
-        boolean crashed;
-        Optional<String> crashCause;
-        boolean exitHeard;
-        boolean endWanted;
-        boolean endSought;
-        Optional<Lsn> endOfWal;
-        Optional<Upstream> following;
-        boolean restoring;
-        Optional<Epoch> streamedIn;
-        boolean detached;
-        boolean leftover;
-        boolean converged;
-        long convergedNanos;
-        long gatheredNanos;
-        boolean affirmed;
-        boolean bidden;
-        AssignmentAge assignment;
-        Optional<Long> resignsAt;
-        long sinceNanos;
-        long appliedNanos;
-        long blockCheckedNanos;
-        long trustFrom;
-        StorageView storage;
-        WriteDeadline deadline;
-
-        private Draft(ServerView view) {
-            presence = view.presence;
-            directory = view.directory;
-            seen = view.seen;
-            mayWrite = view.mayWrite;
-            doomed = view.doomed;
-            crashed = view.crashed;
-            crashCause = view.crashCause;
-            exitHeard = view.exitHeard;
-            endWanted = view.endWanted;
-            endSought = view.endSought;
-            endOfWal = view.endOfWal;
-            following = view.following;
-            restoring = view.restoring;
-            streamedIn = view.streamedIn;
-            detached = view.detached;
-            leftover = view.leftover;
-            converged = view.converged;
-            convergedNanos = view.convergedNanos;
-            gatheredNanos = view.gatheredNanos;
-            affirmed = view.affirmed;
-            bidden = view.bidden;
-            assignment = view.assignment;
-            resignsAt = view.resignsAt;
-            sinceNanos = view.sinceNanos;
-            appliedNanos = view.appliedNanos;
-            blockCheckedNanos = view.blockCheckedNanos;
-            trustFrom = view.trustFrom;
-            storage = view.storage;
-            deadline = view.deadline;
-        }
-
-        private ServerView view() {
-            return new ServerView(
-                    presence,
-                    directory,
-                    seen,
-                    mayWrite,
-                    doomed,
-                    crashed,
-                    crashCause,
-                    exitHeard,
-                    endWanted,
-                    endSought,
-                    endOfWal,
-                    following,
-                    restoring,
-                    streamedIn,
-                    detached,
-                    leftover,
-                    converged,
-                    convergedNanos,
-                    gatheredNanos,
-                    affirmed,
-                    bidden,
-                    assignment,
-                    resignsAt,
-                    sinceNanos,
-                    appliedNanos,
-                    blockCheckedNanos,
-                    trustFrom,
-                    storage,
-                    deadline);
-        }
+    boolean shouldAcceptLogins(Duty duty) {
+        var state = seen.state();
+        return isUp()
+                && !doomed
+                && !FrozenPrimary.isShownBy(seen)
+                && !duty.isStarting()
+                && !duty.isStopping()
+                && (state == ServerState.RUNNING || state == ServerState.UNKNOWN);
     }
 }

@@ -1,9 +1,5 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.AgentState.Archive;
-import io.matriarch.agent.AgentState.Duty;
-import io.matriarch.agent.AgentState.Errand;
-import io.matriarch.agent.AgentState.Watch;
 import io.matriarch.agent.internal.shell.SideFeatureFailure;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.failover.Timings;
@@ -160,11 +156,10 @@ final class Turn {
                 archive,
                 watch,
                 obstacle,
-                conditions.stream().map(Condition::trouble).toList(),
                 conditions,
                 moved,
                 watched,
-                new AgentState.Quiet(wakeAt, quietUntil),
+                new Quiet(wakeAt, quietUntil),
                 lastId,
                 seed);
         return new Step(next, actions, wakeAt);

@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.protocol.Withers;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerLog;
@@ -26,13 +27,15 @@ import java.util.stream.Stream;
  * @param restarts because of the damage
  * @param successor the timeline that has replaced this stopped primary's; it stays when the member that showed it no longer answers
  */
+@Withers
 record WalIntegrity(
         Optional<WalDamage> damage,
         boolean verifying,
         Optional<Long> checkedNanos,
         boolean endLost,
         int restarts,
-        Optional<Timeline> successor) {
+        Optional<Timeline> successor)
+        implements WalIntegrityBuilder.With {
 
     static final WalIntegrity UNCHECKED =
             new WalIntegrity(Optional.empty(), false, Optional.empty(), false, 0, Optional.empty());
@@ -56,7 +59,7 @@ record WalIntegrity(
             return UNCHECKED;
         }
         var lost = report.position().isEmpty() && report.replayed().isPresent();
-        return lost == endLost ? this : new WalIntegrity(damage, verifying, checkedNanos, lost, restarts, successor);
+        return lost == endLost ? this : withEndLost(lost);
     }
 
     private boolean hasPassedDamage(PostgresReport report) {
@@ -90,7 +93,7 @@ record WalIntegrity(
 
     /** The upstream has changed, and may be able to supply the WAL. */
     WalIntegrity recheck() {
-        return new WalIntegrity(damage, verifying, Optional.empty(), endLost, restarts, successor);
+        return withCheckedNanos(Optional.empty());
     }
 
     /** Whether the running standby is stuck at WAL that no member could supply. A restart makes it fetch that from its upstream or the archive. */
@@ -161,7 +164,7 @@ record WalIntegrity(
             return true;
         }
         if (turn.duty.side().isEmpty() && (wal.damage.isEmpty() || isCheckDue(turn, VERIFY_AGAIN))) {
-            set(turn, new WalIntegrity(wal.damage, true, wal.checkedNanos, false, 0, wal.successor));
+            set(turn, wal.with().verifying(true).endLost(false).restarts(0).build());
             turn.serve(new ServerWork.VerifyWal(others(turn)));
         }
         wal.damage.ifPresent(_ -> turn.blockedBy("not started as primary"));

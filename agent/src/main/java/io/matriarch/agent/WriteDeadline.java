@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.protocol.Withers;
 import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.internal.deadman.Waiver;
 import io.matriarch.failover.Timings;
@@ -24,13 +25,15 @@ import java.util.Optional;
  * @param awakeSince when this agent started, woke from a stall or thawed the server
  * @param freezeNanos how long the watchdog keeps the server frozen before it kills it
  */
+@Withers
 record WriteDeadline(
         Optional<Epoch> primaryOf,
         Optional<Long> frozenSince,
         boolean armed,
         Optional<Waiver> lastWaiver,
         long awakeSince,
-        long freezeNanos) {
+        long freezeNanos)
+        implements WriteDeadlineBuilder.With {
 
     /** In a pause a frozen server waits for its agent or an operator. */
     private static final Duration UNLIMITED = Duration.ofDays(36_500);
@@ -81,8 +84,7 @@ record WriteDeadline(
         var own = turn.server.deadline();
         ServerNews.deadlineChanged(
                 turn,
-                new WriteDeadline(
-                        own.primaryOf, own.frozenSince, own.armed, own.lastWaiver, turn.now, own.freezeNanos));
+                own.withAwakeSince(turn.now));
         if (own.isFrozen()) {
             SiteLink.askAgain(turn);
         }
@@ -120,8 +122,7 @@ record WriteDeadline(
         var freezeNanos = mayFreeze(turn) ? longestFreeze(turn.config).toNanos() : 0;
         ServerNews.deadlineChanged(
                 turn,
-                new WriteDeadline(
-                        own.primaryOf, own.frozenSince, own.armed, own.lastWaiver, own.awakeSince, freezeNanos));
+                own.withFreezeNanos(freezeNanos));
     }
 
     // Freezing
@@ -176,8 +177,7 @@ record WriteDeadline(
         var since = turn.deadlinePassed();
         ServerNews.deadlineChanged(
                 turn,
-                new WriteDeadline(
-                        own.primaryOf, Optional.of(since), false, own.lastWaiver, own.awakeSince, own.freezeNanos));
+                own.with().frozenSince(Optional.of(since)).armed(false).build());
         updateWaiver(turn);
         if (mayFreeze(turn)) {
             ServerNews.frozen(turn);
@@ -197,7 +197,7 @@ record WriteDeadline(
         var own = turn.server.deadline();
         ServerNews.deadlineChanged(
                 turn,
-                new WriteDeadline(own.primaryOf, Optional.empty(), false, own.lastWaiver, turn.now, own.freezeNanos));
+                own.with().frozenSince(Optional.empty()).armed(false).awakeSince(turn.now).build());
         turn.restartDeadline();
         ServerNews.thawed(turn);
         Singing.discardFreeze(turn);
@@ -318,13 +318,13 @@ record WriteDeadline(
         var own = turn.server.deadline();
         ServerNews.deadlineChanged(
                 turn,
-                new WriteDeadline(epoch, own.frozenSince, own.armed, own.lastWaiver, own.awakeSince, own.freezeNanos));
+                own.withPrimaryOf(epoch));
     }
 
     private static void setArmed(Turn turn, boolean armed, Optional<Waiver> lastWaiver) {
         var own = turn.server.deadline();
         ServerNews.deadlineChanged(
                 turn,
-                new WriteDeadline(own.primaryOf, own.frozenSince, armed, lastWaiver, own.awakeSince, own.freezeNanos));
+                own.with().armed(armed).lastWaiver(lastWaiver).build());
     }
 }

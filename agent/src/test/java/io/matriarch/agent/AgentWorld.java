@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.rest.MemberProbeResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.deadman.Vigil;
@@ -114,7 +115,7 @@ final class AgentWorld {
     HostProbe.Result primaryHost = HostProbe.Result.ACCEPTED;
 
     /** What the other member answers a primary. */
-    MemberProbe.Result memberAnswer = new MemberProbe.Result.Unknown();
+    MemberProbeResult memberAnswer = new MemberProbeResult.Unknown();
 
     long memberMillis = 1;
 
@@ -560,7 +561,7 @@ final class AgentWorld {
             case Action.FreezeUntil(var until) -> frozenUntil = until;
             case Action.ProbeMember(var id, var _, var patience) ->
                 after(
-                        memberAnswer instanceof MemberProbe.Result.NoAnswer ? patience.toMillis() : memberMillis,
+                        memberAnswer instanceof MemberProbeResult.NoAnswer ? patience.toMillis() : memberMillis,
                         new Input.MemberProbed(id, memberAnswer));
             case Action.Backup backup -> backups.add(backup);
             case Action.Restore restore -> restores.add(restore);

@@ -79,12 +79,12 @@ class ErrandsTest {
     @Test
     void aServerThatIsBeingStoppedCountsAsAwayAtOnce() {
         var world = leader().slow(ServerWork.Stop.class);
-        assertThat(world.state.serverAwayAt(world.now)).contains(false);
+        assertThat(new Availability(world.state).serverAwayAt(world.now)).contains(false);
         world.told("op-1", 1, Work.RESTART);
         assertThat(world.works()).containsExactly("Stop");
-        assertThat(world.state.serverAwayAt(world.now)).contains(true);
+        assertThat(new Availability(world.state).serverAwayAt(world.now)).contains(true);
         world.release().settles();
-        assertThat(world.state.serverAwayAt(world.now)).contains(false);
+        assertThat(new Availability(world.state).serverAwayAt(world.now)).contains(false);
     }
 
     @Test

@@ -8,7 +8,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.deadman.Vigil;
-import io.matriarch.agent.rest.MemberProbe.Result;
+import io.matriarch.agent.rest.MemberProbeResult;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
@@ -37,7 +37,7 @@ class IsolationTest {
     private static final StandbySet STANDBY = new StandbySet(1, new TreeSet<>(List.of(OTHER)));
     private static final Assignment.Lead UNWAIVED = (Assignment.Lead) AgentWorld.leadCounting(1, STANDBY);
     private static final Assignment LEAD = UNWAIVED.withWaiver(Optional.of(DeadlineWaiver.SYNCHRONOUS_STANDBYS));
-    private static final Result SAME_EPOCH = new Result.Accepted(SYSTEM, new Epoch(1));
+    private static final MemberProbeResult SAME_EPOCH = new MemberProbeResult.Accepted(SYSTEM, new Epoch(1));
 
     private static AgentConfig config(int delaySeconds, DeclaredRole other, boolean paused) {
         var usual = AgentWorld.config(ClusterSettings.defaults()
@@ -81,7 +81,7 @@ class IsolationTest {
     private static AgentWorld isolated(AgentWorld world) {
         world.etcdAnswers = false;
         world.standbysAcknowledge = false;
-        world.memberAnswer = new Result.NoAnswer();
+        world.memberAnswer = new MemberProbeResult.NoAnswer();
         return world;
     }
 
@@ -151,7 +151,7 @@ class IsolationTest {
     @Test
     void leavesAPrimaryThatAMembersHostAnswersWithoutItsAgent() {
         var world = isolated(primary(2));
-        world.memberAnswer = new Result.Unknown();
+        world.memberAnswer = new MemberProbeResult.Unknown();
 
         assertNeverFrozenEarly(world);
     }
@@ -210,9 +210,9 @@ class IsolationTest {
     @Test
     void anyOtherAnswerOfAMemberNeitherThawsNorKillsIt() {
         for (var answer : List.of(
-                new Result.Accepted(SYSTEM, new Epoch(2)),
-                new Result.Accepted(new SystemIdentifier("1"), new Epoch(1)),
-                new Result.Unknown())) {
+                new MemberProbeResult.Accepted(SYSTEM, new Epoch(2)),
+                new MemberProbeResult.Accepted(new SystemIdentifier("1"), new Epoch(1)),
+                new MemberProbeResult.Unknown())) {
             var world = frozenEarly();
             world.memberAnswer = answer;
             assertThat(world.runs(ofSeconds(2)).isFrozen()).isTrue();
@@ -222,7 +222,7 @@ class IsolationTest {
     @Test
     void aMemberOfALaterEpochIsNoContact() {
         var world = isolated(primary(3));
-        world.memberAnswer = new Result.Accepted(SYSTEM, new Epoch(2));
+        world.memberAnswer = new MemberProbeResult.Accepted(SYSTEM, new Epoch(2));
 
         assertThat(world.runs(ofMillis(2_510)).isFrozen()).isTrue();
     }
@@ -230,7 +230,7 @@ class IsolationTest {
     @Test
     void afterALaterEpochNoMemberThawsItButEtcdDoes() {
         var world = frozenEarly();
-        world.memberAnswer = new Result.Accepted(SYSTEM, new Epoch(2));
+        world.memberAnswer = new MemberProbeResult.Accepted(SYSTEM, new Epoch(2));
         world.runs(ofSeconds(1)).memberAnswer = SAME_EPOCH;
         assertThat(world.runs(ofSeconds(1)).isFrozen()).isTrue();
 
@@ -242,12 +242,12 @@ class IsolationTest {
     @ValueSource(ints = {2, 3})
     void aRequestThatTimesOutAfterTheHandshakeDoesNotPutOffTheFreeze(int delaySeconds) {
         var world = isolated(primary(delaySeconds));
-        world.memberAnswer = new Result.Unknown();
+        world.memberAnswer = new MemberProbeResult.Unknown();
         world.memberMillis = 1_000;
         while (world.actions.stream().noneMatch(Action.ProbeMember.class::isInstance)) {
             world.runs(ofMillis(10));
         }
-        world.memberAnswer = new Result.NoAnswer();
+        world.memberAnswer = new MemberProbeResult.NoAnswer();
 
         assertThat(world.runs(ofSeconds(delaySeconds).minusMillis(490)).isFrozen())
                 .isTrue();

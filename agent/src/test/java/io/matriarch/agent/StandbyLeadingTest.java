@@ -57,9 +57,9 @@ class StandbyLeadingTest {
     @Test
     void countsAsLeaderOfClientsOnlyOnceItIsPromoted() {
         var world = new AgentWorld().attached().told(leadStandbys(1, true)).settles();
-        assertThat(world.state.lastLed(Optional.empty(), 7)).isEmpty();
+        assertThat(new Availability(world.state).lastLed(Optional.empty(), 7)).isEmpty();
         world.told(lead(2)).settles();
-        assertThat(world.state.lastLed(Optional.empty(), 7)).contains(7L);
+        assertThat(new Availability(world.state).lastLed(Optional.empty(), 7)).contains(7L);
     }
 
     @Test

@@ -17,13 +17,12 @@ public final class AgentCheck {
 
     /** The response with its status line and headers; empty without one. An agent that serves HTTPS accepts plain HTTP from a member's address. */
     public static String get(AgentConfig own, Member member, String path) {
-        var request =
-                Sidecar.Probe.http(member.address().value(), own.settings().restPort(), path);
+        var request = "GET %s HTTP/1.0\r\n\r\n".formatted(path);
         try (var socket = new Socket()) {
             socket.bind(new InetSocketAddress(own.address().value(), 0));
-            socket.connect(new InetSocketAddress(request.address(), request.port()), TIMEOUT_MILLIS);
+            socket.connect(new InetSocketAddress(member.address().value(), own.settings().restPort()), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.getOutputStream().write(request.question().getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readNBytes(ANSWER_BYTES), StandardCharsets.US_ASCII);
         } catch (IOException silent) {
             return "";

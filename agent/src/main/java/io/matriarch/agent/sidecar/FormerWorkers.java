@@ -34,18 +34,18 @@ final class FormerWorkers {
             return;
         }
         for (var worker : workers()) {
-            var sessions = SidecarProcess.ask(master, "@!%s show sess".formatted(worker));
+            var sessions = HaproxySocket.ask(master, "@!%s show sess".formatted(worker));
             for (var session : sessions.lines().toList()) {
                 if (down.stream().anyMatch(session::contains)) {
                     var id = session.substring(0, session.indexOf(':'));
-                    SidecarProcess.ask(master, "@!%s shutdown session %s".formatted(worker, id));
+                    HaproxySocket.ask(master, "@!%s shutdown session %s".formatted(worker, id));
                 }
             }
         }
     }
 
     private List<String> workers() throws IOException {
-        return listedIn(SidecarProcess.ask(master, "show proc"));
+        return listedIn(HaproxySocket.ask(master, "show proc"));
     }
 
     /** By the heading, because the columns differ between versions. */

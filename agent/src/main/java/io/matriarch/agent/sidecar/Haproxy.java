@@ -66,8 +66,6 @@ final class Haproxy {
 
     private static final String PRIMARIES_HEADER = " hdr " + ServiceMembers.PRIMARIES_UP + " %%[nbsrv(%s)]";
 
-    private static final Pattern BIND = Pattern.compile("(?m)^ +bind (\\S+):(\\d+)");
-
     private final Situation situation;
     private final BalancerSpec balancer;
     private final boolean quietFilter;
@@ -524,15 +522,6 @@ final class Haproxy {
                                 .orElse(""),
                         participant.weight(),
                         participant.backup() ? " backup" : "");
-    }
-
-    /** What the configuration among these files binds; nothing for the files of another program. */
-    static List<InetSocketAddress> endpoints(Map<String, String> files) {
-        return BIND.matcher(files.getOrDefault("haproxy.cfg", ""))
-                .results()
-                .map(bind ->
-                        new InetSocketAddress(InetAddress.ofLiteral(bind.group(1)), Integer.parseInt(bind.group(2))))
-                .toList();
     }
 
     private static String endpoint(String address, int port) {

@@ -46,9 +46,6 @@ final class Pgbouncer {
 
     static final String OF_LEADER = "pgbouncer-leader";
 
-    /** An order of ours: PAUSE before any reload, without waiting for transactions. The pooler is not started meanwhile, since it would start unpaused. */
-    static final String HOLD = "HOLD";
-
     static final String RESUME = "RESUME";
 
     static final String CONFIGURATION = "pgbouncer.ini";
@@ -138,7 +135,7 @@ final class Pgbouncer {
     }
 
     private Sidecar toSuccessor(InstanceId successor) {
-        var order = successor.equals(situation.config().instance()) ? HOLD : RESUME;
+        var order = successor.equals(situation.config().instance()) ? Sidecar.HOLD : RESUME;
         return sidecar(OF_LEADER, pooler.leaderPort(), Optional.of(successor), List.of(order));
     }
 

@@ -64,7 +64,7 @@ final class PoolerConsole {
     void tell(List<String> commands) throws IOException {
         try (var channel = connect()) {
             for (var command : commands) {
-                if (command.equals(Pgbouncer.HOLD)) {
+                if (command.equals(Sidecar.HOLD)) {
                     hold(channel);
                     continue;
                 }

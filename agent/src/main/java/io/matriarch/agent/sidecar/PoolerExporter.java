@@ -86,7 +86,7 @@ public final class PoolerExporter implements AutoCloseable {
             for (var question : PoolerMetrics.QUESTIONS) {
                 rows.addAll(console.ask(question));
             }
-            return rows;
+            return List.copyOf(rows);
         } catch (IOException down) {
             return List.of();
         }

@@ -107,7 +107,7 @@ final class Routing {
     void round() throws IOException {
         var now = situation.orElseThrow();
         var socket = home.resolve(Haproxy.ADMIN_SOCKET);
-        var servers = RoutingRules.parse(now, SidecarProcess.ask(socket, "show stat -1 4 -1"));
+        var servers = RoutingRules.parse(now, HaproxySocket.ask(socket, "show stat -1 4 -1"));
         formerPrimary.noteSilentAgents(servers.stream()
                 .filter(Server::hasSilentAgent)
                 .map(Server::address)
@@ -149,7 +149,7 @@ final class Routing {
                         || (hasChanged && rules.hasWrongRole(server))
                         || (rules.endsSessions(server) && !ended.contains(server.id())));
         ending.forEach(id -> commands.add("shutdown sessions server " + id));
-        SidecarProcess.ask(socket, String.join("; ", commands));
+        HaproxySocket.ask(socket, String.join("; ", commands));
         new FormerWorkers(home.resolve(Haproxy.MASTER_SOCKET)).disconnect(ending);
         ended = ids(servers, rules::endsSessions);
         // The statistics are from before the orders.

@@ -143,9 +143,9 @@ final class ServiceProbe {
     private void examine(Situation now, Map<String, String> problems) throws IOException {
         var config = now.config();
         var socket = directory.resolve("haproxy").resolve(Haproxy.ADMIN_SOCKET);
-        ClientLimits.ofHaproxy(SidecarProcess.ask(socket, "show info"))
+        ClientLimits.ofHaproxy(HaproxySocket.ask(socket, "show info"))
                 .ifPresent(limit -> problems.put("haproxy", limit));
-        var rows = SidecarProcess.ask(socket, "show stat -1 5 -1")
+        var rows = HaproxySocket.ask(socket, "show stat -1 5 -1")
                 .lines()
                 .map(line -> line.split(",", STATUS_COLUMN + 2))
                 .filter(row -> row.length > STATUS_COLUMN)

@@ -1,5 +1,7 @@
 package io.matriarch.agent.sidecar;
 
+import com.google.common.hash.Hashing;
+import java.util.regex.Pattern;
 import io.matriarch.protocol.Withers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,6 +42,14 @@ public record Sidecar(
 
     /** The file whose lines, such as {@code NAME=value}, are variables of the program's environment. */
     static final String ENVIRONMENT = "environment";
+
+    /**
+     * The agent's own command for PgBouncer: PAUSE before any reload, without waiting for transactions. A pooler with
+     * this command is not started, because it would start unpaused.
+     */
+    static final String HOLD = "HOLD";
+
+    private static final Pattern BIND = Pattern.compile("(?m)^ +bind (\\S+):(\\d+)");
 
     public Sidecar {
         orders = List.copyOf(orders);
@@ -117,17 +127,12 @@ public record Sidecar(
     }
 
     static String digest(String text) {
-        try {
-            var digest = MessageDigest.getInstance("SHA-256");
-            return HexFormat.of().formatHex(digest.digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString();
     }
 
     /** Where it listens for TCP connections. */
     List<InetSocketAddress> endpoints() {
-        var endpoints = new LinkedHashSet<>(Haproxy.endpoints(files));
+        var endpoints = new LinkedHashSet<>(haproxyBinds());
         probe.ifPresent(probed -> {
             var addresses = reload instanceof Reload.Console pooler
                     ? pooler.listens().replace("*", "0.0.0.0,::")
@@ -177,5 +182,14 @@ public record Sidecar(
     @Override
     public String toString() {
         return name;
+    }
+
+    /** Empty for any other program. */
+    private List<InetSocketAddress> haproxyBinds() {
+        return BIND.matcher(files.getOrDefault("haproxy.cfg", ""))
+                .results()
+                .map(bind ->
+                        new InetSocketAddress(InetAddress.ofLiteral(bind.group(1)), Integer.parseInt(bind.group(2))))
+                .toList();
     }
 }

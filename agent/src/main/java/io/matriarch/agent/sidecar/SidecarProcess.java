@@ -56,7 +56,6 @@ final class SidecarProcess {
     /** In place of a fingerprint: the next agent has to reload the process, whichever configuration it wants. */
     private static final String RELOADING = "reloading";
 
-    private static final int PART_BYTES = 8 << 10;
     private static final int LAST_WORDS = 300;
     /** HAProxy is also alarmed when no server of a service is up, which is no fault of its own. */
     private static final Pattern REASON =
@@ -271,7 +270,7 @@ final class SidecarProcess {
             switch (sidecar.reload()) {
                 case Reload.Restart _, Reload.Signal _ -> {}
                 case Reload.Dialogue dialogue ->
-                    ask(home.resolve(dialogue.socket()), String.join("; ", sidecar.orders()));
+                    HaproxySocket.ask(home.resolve(dialogue.socket()), String.join("; ", sidecar.orders()));
                 case Reload.Console pooler -> console(pooler).tell(sidecar.orders());
             }
         } catch (SocketTimeoutException silence) {
@@ -291,7 +290,7 @@ final class SidecarProcess {
     boolean announceNoFormerWorkers(Sidecar sidecar) {
         try {
             if (sidecar.reload() instanceof Reload.Dialogue dialogue) {
-                ask(home.resolve(dialogue.socket()), Haproxy.NO_OLD_WORKERS);
+                HaproxySocket.ask(home.resolve(dialogue.socket()), Haproxy.NO_OLD_WORKERS);
             }
             return true;
         } catch (IOException reportedByTheProbe) {
@@ -332,10 +331,10 @@ final class SidecarProcess {
             case Reload.Dialogue dialogue -> {
                 // What it is told now is part of what it hands on.
                 for (var correction : dialogue.corrections()) {
-                    ask(home.resolve(dialogue.socket()), correction);
+                    HaproxySocket.ask(home.resolve(dialogue.socket()), correction);
                 }
                 tell(sidecar);
-                var answer = ask(home.resolve(dialogue.socket()), dialogue.question());
+                var answer = HaproxySocket.ask(home.resolve(dialogue.socket()), dialogue.question());
                 var assumed = sidecar.files().getOrDefault(dialogue.keptIn(), "");
                 write(home.resolve(dialogue.keptIn()), ServerStates.complete(answer, assumed));
                 var said = Files.exists(log()) ? Files.size(log()) : 0;
@@ -360,7 +359,7 @@ final class SidecarProcess {
     private void reloadPooler(Sidecar sidecar, PoolerConsole console) throws IOException {
         note(RELOADING);
         try {
-            var holds = sidecar.orders().contains(Pgbouncer.HOLD);
+            var holds = sidecar.orders().contains(Sidecar.HOLD);
             var commands = new ArrayList<>(holds ? sidecar.orders() : List.of());
             var before = console.askAll(List.of("SHOW DATABASES", "SHOW POOLS"));
             var reload = new PoolerReload(sidecar, before.getFirst());
@@ -368,7 +367,7 @@ final class SidecarProcess {
             var changing = reload.changingMode(before.getLast());
             var changesMode = !changing.isEmpty();
             if (changesMode) {
-                console.tell(List.of(holds ? Pgbouncer.HOLD : "PAUSE"));
+                console.tell(List.of(holds ? Sidecar.HOLD : "PAUSE"));
                 commands.addAll(PoolerReload.reconnect(changing));
             }
             // A client whose transaction outlasts the pause would keep a used connection for its session.
@@ -437,7 +436,7 @@ final class SidecarProcess {
     /** Whether the changed files are what it goes by: its next process may not get the ports, and the former one goes on then. */
     private boolean shows(Reload.Dialogue dialogue) {
         try {
-            return ask(home.resolve(dialogue.socket()), dialogue.served().question())
+            return HaproxySocket.ask(home.resolve(dialogue.socket()), dialogue.served().question())
                     .lines()
                     .anyMatch(dialogue.served().line()::equals);
         } catch (IOException notNow) {
@@ -448,29 +447,6 @@ final class SidecarProcess {
     private void signal(String signal) {
         process.ifPresent(running -> new ProgramRunner(account, home)
                 .run(List.of("/bin/sh", "-c", "kill -s " + signal + " " + running.pid()), CHECK_PATIENCE));
-    }
-
-    /** What the program at that socket answers to one line. One that hangs takes the question all the same, so nobody waits for the answer for ever. */
-    static String ask(Path socket, String question) throws IOException {
-        try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-                var selector = Selector.open()) {
-            channel.connect(UnixDomainSocketAddress.of(socket));
-            channel.write(ByteBuffer.wrap((question + "\n").getBytes(StandardCharsets.UTF_8)));
-            channel.shutdownOutput();
-            channel.configureBlocking(false);
-            channel.register(selector, SelectionKey.OP_READ);
-            var answer = new ByteArrayOutputStream();
-            var part = ByteBuffer.allocate(PART_BYTES);
-            while (selector.select(PROBE_PATIENCE_MILLIS) > 0) {
-                selector.selectedKeys().clear();
-                if (channel.read(part) < 0) {
-                    return answer.toString(StandardCharsets.UTF_8);
-                }
-                answer.write(part.array(), 0, part.position());
-                part.clear();
-            }
-            throw new SocketTimeoutException(socket + " does not respond");
-        }
     }
 
     /** Ends it and all that it has started, by force after a while; returns when none is left. */

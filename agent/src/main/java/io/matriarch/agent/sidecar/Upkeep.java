@@ -67,7 +67,7 @@ record Upkeep(
         }
         var due = nowNanos - notBeforeNanos >= 0;
         if (!alive) {
-            return due && !wanted.get().orders().contains(Pgbouncer.HOLD) ? Move.START : Move.NOTHING;
+            return due && !wanted.get().orders().contains(Sidecar.HOLD) ? Move.START : Move.NOTHING;
         }
         if (silences >= MOST_SILENCES) {
             return Move.STOP;
@@ -101,15 +101,7 @@ record Upkeep(
 
     /** It runs with this configuration: started just now, or found so. */
     Upkeep running(Sidecar sidecar, long nowNanos) {
-        return new Upkeep(
-                Optional.of(sidecar),
-                Optional.empty(),
-                failures,
-                notBeforeNanos,
-                nowNanos,
-                0,
-                silentSinceNanos,
-                trouble);
+        return with().taken(Optional.of(sidecar)).refused(Optional.empty()).sinceNanos(nowNanos).silences(0).build();
     }
 
     /** It has taken over another configuration, or other orders. */
@@ -131,15 +123,7 @@ record Upkeep(
     }
 
     private Upkeep without(Sidecar sidecar, String what, long nowNanos) {
-        return new Upkeep(
-                taken,
-                Optional.of(sidecar),
-                failures + 1,
-                nowNanos + pauseNanos(),
-                sinceNanos,
-                silences,
-                silentSinceNanos,
-                Optional.of(what));
+        return with().refused(Optional.of(sidecar)).failures(failures + 1).notBeforeNanos(nowNanos + pauseNanos()).trouble(Optional.of(what)).build();
     }
 
     /** That is reported until the next process answers. */
@@ -172,15 +156,7 @@ record Upkeep(
         var refusal =
                 refused.filter(sidecar -> wanted.filter(sidecar::isConfiguredAs).isPresent());
         var forgiven = refusal.isEmpty() && nowNanos - sinceNanos > WELL.toNanos();
-        return new Upkeep(
-                taken,
-                refusal,
-                forgiven ? 0 : failures,
-                notBeforeNanos,
-                sinceNanos,
-                0,
-                silentSinceNanos,
-                refusal.isPresent() ? trouble : Optional.empty());
+        return with().refused(refusal).failures(forgiven ? 0 : failures).silences(0).trouble(refusal.isPresent() ? trouble : Optional.empty()).build();
     }
 
     /** It has not answered. Once is no trouble yet: one that has just been started may not listen so soon. */

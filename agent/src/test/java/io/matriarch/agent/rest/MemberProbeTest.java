@@ -2,7 +2,7 @@ package io.matriarch.agent.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.rest.MemberProbe.Result;
+import io.matriarch.agent.rest.MemberProbeResult;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.SystemIdentifier;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ class MemberProbeTest {
     @Test
     void readsTheSystemAndTheEpoch() {
         assertThat(MemberProbe.parse("HTTP/1.1 200 OK\r\nContent-length: 6\r\n\r\n726 5\n"))
-                .isEqualTo(new Result.Accepted(new SystemIdentifier("726"), new Epoch(5)));
+                .isEqualTo(new MemberProbeResult.Accepted(new SystemIdentifier("726"), new Epoch(5)));
     }
 
     /** An agent of 0.5.0 answers 503, and an epoch may be cut short. */
@@ -28,6 +28,6 @@ class MemberProbeTest {
                 "HTTP/1.1 200 OK\r\n\r\n{\"state\":\"running\"}"
             })
     void anyOtherResponseNamesNoEpoch(String response) {
-        assertThat(MemberProbe.parse(response)).isEqualTo(new Result.Unknown());
+        assertThat(MemberProbe.parse(response)).isEqualTo(new MemberProbeResult.Unknown());
     }
 }

@@ -76,7 +76,7 @@ class HaproxyIT {
             client.setSoTimeout((int) TIMEOUT.toMillis());
             Eventually.within(TIMEOUT, () -> statistics().contains(",pg-lost-1,0,0,1,"));
 
-            SidecarProcess.ask(
+            HaproxySocket.ask(
                     directory.resolve("haproxy/admin.sock"), "shutdown sessions server pg-lost-default/pg-lost-1");
 
             assertThat(client.getInputStream().read()).isEqualTo(-1);

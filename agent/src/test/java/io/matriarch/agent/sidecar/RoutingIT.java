@@ -314,7 +314,7 @@ class RoutingIT {
     private void await(int member, Predicate<Server> state) {
         Eventually.within(TIMEOUT, () -> {
             try {
-                var statistics = SidecarProcess.ask(directory.resolve("haproxy/admin.sock"), "show stat");
+                var statistics = HaproxySocket.ask(directory.resolve("haproxy/admin.sock"), "show stat");
                 return RoutingRules.parse(situation(1), statistics).stream()
                                 .filter(server -> server.member().seq() == member)
                                 .filter(state)

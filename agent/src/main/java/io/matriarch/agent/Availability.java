@@ -1,0 +1,82 @@
+package io.matriarch.agent;
+
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.Assignment;
+import java.time.Duration;
+import java.util.Optional;
+
+/** What the agent's state means for clients: whether they should wait for the local server or for the next primary. */
+record Availability(AgentState state) {
+
+    private static final Duration SOON_BACK = Duration.ofSeconds(10);
+
+    /**
+     * A former primary replays WAL before it serves readers again. Held clients are released before a usual timeout of
+     * 30 s.
+     */
+    private static final Duration LONGEST_HELD_START = Duration.ofSeconds(25);
+
+    /**
+     * When this instance last accepted writes as primary, in monotonic nanoseconds; empty once another is primary.
+     *
+     * @param before the previous result
+     */
+    Optional<Long> lastLed(Optional<Long> before, long nowNanos) {
+        if (new SiteClients(state).areAccepted(nowNanos)
+                || (holdsClients() && state.leader().equals(Optional.of(state.config().instance())))) {
+            return Optional.of(nowNanos);
+        }
+        if (state.leader().isEmpty()) {
+            return before;
+        }
+        return state.lastReport()
+                .filter(AgentReport::servesWrites)
+                .filter(report -> state.leader().get().equals(report.instance()))
+                .map(_ -> nowNanos);
+    }
+
+    /** Whether the primary has stopped or is stopping, and this agent knows of no successor that accepts writes. */
+    boolean isBetweenLeaders() {
+        return state.pledge().assignment()
+                .filter(goal -> switch (goal) {
+                    case Assignment.Lead lead ->
+                        lead.upstream().isEmpty()
+                                && state.lastReport()
+                                        .filter(report -> report.postgres().mayBeWritable())
+                                        .isEmpty();
+                    case Assignment.Follow follow -> !follow.leaderReady();
+                    case Assignment.Detach _ -> true;
+                    case Assignment.Rest _ -> holdsClients();
+                })
+                .isPresent();
+    }
+
+    /**
+     * Whether the local server is stopping, has just exited or is starting, so that clients should wait for it. Empty
+     * if unknown.
+     */
+    Optional<Boolean> serverAwayAt(long nowNanos) {
+        if (state.duty().isAt(ServerWork.Stop.class) || holdsClients()) {
+            return Optional.of(true);
+        }
+        var soon = nowNanos - state.server().sinceNanos() < SOON_BACK.toNanos();
+        return switch (state.server().seen().state()) {
+            case RUNNING -> Optional.of(state.server().doomed());
+            case STOPPING -> Optional.of(true);
+            case STOPPED, CRASHED -> Optional.of(soon);
+            case STARTING -> Optional.of(nowNanos - state.server().sinceNanos() < LONGEST_HELD_START.toNanos());
+            case ABSENT, INITIALIZING, CLONING, REWINDING -> Optional.of(false);
+            case UNKNOWN -> state.server().isDown() ? Optional.of(soon) : Optional.empty();
+        };
+    }
+
+    /** Whether the instance is assigned to stay stopped, other than for a major upgrade. */
+    boolean isToRest() {
+        return state.pledge().assignment().filter(Assignment.Rest.class::isInstance).isPresent()
+                && state.pledge().hold().isEmpty();
+    }
+
+    private boolean holdsClients() {
+        return state.pledge().hold().filter(Assignment.Hold::clientsWait).isPresent();
+    }
+}
