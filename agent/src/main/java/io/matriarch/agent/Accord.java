@@ -4,21 +4,22 @@ import io.matriarch.protocol.agent.Appeal;
 import java.util.Optional;
 
 /**
- * What members have agreed on while etcd cannot be asked. Times are monotonic nanoseconds.
+ * The failsafe requests and acknowledgements that bind this member while etcd is unreachable. Times are monotonic
+ * nanoseconds.
  *
- * @param asked as a leader, what it has asked the others last
- * @param consent as one of the others, what it keeps to
+ * @param asked the last request that this member has made as primary
+ * @param consent the request that it has acknowledged as a standby
  */
 record Accord(Optional<Appeal> asked, Optional<Consent> consent) {
 
     /**
-     * This agent takes no leader key until then.
+     * This agent does not acquire the leader key before {@code untilNanos}.
      *
-     * @param to absent when it was a predecessor of this agent that has consented
+     * @param to empty if the previous agent gave the acknowledgement
      */
     record Consent(Optional<Appeal> to, long untilNanos) {}
 
-    /** @param pledge of the predecessor: whatever it had promised is kept from now on for as long as it can have been meant */
+    /** @param pledge of the previous agent; its acknowledgement holds again for the whole duration, counted from now */
     static Accord found(Pledge pledge, long now) {
         return new Accord(
                 Optional.empty(), pledge.abstains().map(binds -> new Consent(Optional.empty(), now + binds.toNanos())));
@@ -32,7 +33,7 @@ record Accord(Optional<Appeal> asked, Optional<Consent> consent) {
         return new Accord(Optional.empty(), consent);
     }
 
-    /** An earlier promise is not shortened by a later one. */
+    /** A later acknowledgement does not shorten an earlier one. */
     Accord consenting(Appeal appeal, long until) {
         var longest = consent.map(Consent::untilNanos).filter(before -> before - until > 0);
         return new Accord(asked, Optional.of(new Consent(Optional.of(appeal), longest.orElse(until))));

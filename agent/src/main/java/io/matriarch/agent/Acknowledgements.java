@@ -23,8 +23,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The way from one set of standbys to another (docs/quorum.md): recorded in etcd, then told to PostgreSQL, and the former set is
- * struck from the record once no process counts by it and a quorum of the new one has all that was acknowledged before.
+ * Changes the synchronous standby set (docs/quorum.md). The new set is recorded in etcd, then applied to PostgreSQL.
+ * The former set leaves the record once no process uses it and a quorum of the new set has all WAL that was
+ * acknowledged before.
  */
 final class Acknowledgements {
 
@@ -43,7 +44,7 @@ final class Acknowledgements {
         turn.acknowledging = turn.acknowledging.unrecorded();
     }
 
-    /** Measures the standbys' lag at each poll of a primary that may go on without them. */
+    /** Measures the standbys' lag at each poll of a primary that is not in strict mode. */
     static void measureLag(Turn turn) {
         var server = turn.server.seen();
         if (!(turn.pledge.assignment().orElse(null) instanceof Lead goal)
@@ -108,9 +109,9 @@ final class Acknowledgements {
     }
 
     /**
-     * Whether a server that accepts writes may be started: it counts from the first by what is recorded for its epoch. Also when it shall
-     * wait for nobody any more: as long as etcd says that it waits, others rely on that. Before etcd has said anything, as when it leads
-     * by the word of the others, PostgreSQL goes on counting as it did.
+     * Whether the server may be promoted or started as primary: {@code synchronous_standby_names} has to match etcd's
+     * record for its epoch from the first commit. That holds also when the assignment has no set, because other members
+     * rely on the record. Until etcd has answered, as in failsafe mode, PostgreSQL keeps its setting.
      */
     static boolean areReady(Turn turn, Lead goal) {
         var stored = turn.acknowledging.recordedFor(goal.epoch());
@@ -141,7 +142,7 @@ final class Acknowledgements {
         }
     }
 
-    /** The next step of a primary. One that shall wait for nobody any more goes the same way. */
+    /** The primary's next step towards the assigned set, which may be empty. */
     static void pursue(Turn turn, Lead goal) {
         if (WriteDeadline.isBeingArmed(turn)) {
             return;
@@ -156,7 +157,8 @@ final class Acknowledgements {
         var record = stored.get().record();
         var wanted = goal.quorum().map(quorum -> wanted(turn, quorum, record)).orElse(StandbySet.NONE);
         if (!record.current().equals(wanted)) {
-            // Once nobody is counted the others wait for the lease alone, not for what standbys have said.
+            // With the empty set a failover waits only for the lease, so the lease must outlast the standbys'
+            // extension.
             if (!wanted.isEmpty() || turn.isLeasedForAsLong()) {
                 LeaseKeeping.record(
                         turn,
@@ -188,8 +190,9 @@ final class Acknowledgements {
     }
 
     /**
-     * It may have led before, in an epoch in which it waited for standbys that stream under other names by now. A new agent in failsafe mode
-     * leaves a set of quorum mode alone, because etcd may still have it, and releases held commits only once a standby has caught up.
+     * The server may still have the set of an earlier epoch, whose standbys stream under other names by now. A new
+     * agent in failsafe mode leaves a set of quorum mode alone, because etcd may still have it, and releases held
+     * commits only once a standby has caught up.
      */
     private static void waitForNobody(Turn turn, Epoch epoch) {
         var isCertain = turn.holding.isFor(epoch, turn.now) || turn.acknowledging.known();
@@ -200,9 +203,9 @@ final class Acknowledgements {
     }
 
     /**
-     * One that was told before it accepted writes is told again: only a primary says from where on everything is counted so. What
-     * processes that had not heard of it acknowledged meanwhile may lie behind that; so once the last has heard, the others have to
-     * have whatever there is by then.
+     * A set that was applied before the server accepted writes is applied again, because only a primary yields a
+     * barrier. Processes that had not reloaded may have acknowledged commits beyond the barrier. So the new set needs
+     * all WAL up to the position at which the last process had reloaded.
      */
     private static void arrive(Turn turn, StandbyRecord record, long revision) {
         var applied = turn.acknowledging.applied();
@@ -222,7 +225,10 @@ final class Acknowledgements {
         }
     }
 
-    /** Until now nobody had to acknowledge anything, or it is not known who had to. Only the key gives a right to record it, not the word of others. */
+    /**
+     * Records the first set of an epoch, whose previous set is empty or unknown. That needs the leader key; failsafe
+     * acknowledgements are not enough.
+     */
     private static void begin(Turn turn, Lead goal, StandbySet wanted) {
         if (!turn.holding.isFor(goal.epoch(), turn.now)) {
             LeaseKeeping.ask(turn, goal);
@@ -241,7 +247,10 @@ final class Acknowledgements {
         return false;
     }
 
-    /** One that is coming up hears nothing yet. Asked again and again in vain, it would be left waiting when it does. */
+    /**
+     * A server that is starting cannot apply the set yet. Failed attempts would leave a backoff that delays it once it
+     * can.
+     */
     private static void tell(Turn turn, StandbyRecord record) {
         var comesUp = turn.server.isUp() && turn.server.seen().state() == ServerState.STARTING;
         if (!comesUp && ServerTasks.mayCount(turn)) {
@@ -261,8 +270,8 @@ final class Acknowledgements {
     }
 
     /**
-     * Whether every process that releases waiting commits counts by the new set. A standby's acknowledgement of WAL from behind the
-     * barrier shows that of its own sender.
+     * Whether every process that releases waiting commits uses the new set. A standby's acknowledgement of WAL beyond
+     * the barrier proves that for its own WAL sender.
      */
     private static boolean haveAllHeard(Turn turn, StandbyRecord record, Lsn barrier) {
         var isLater = turn.server

@@ -9,12 +9,13 @@ import io.matriarch.protocol.id.Lsn;
 import java.util.Optional;
 
 /**
- * Whose acknowledgements count, in quorum mode: what etcd has of it and what PostgreSQL was told.
+ * The synchronous standby set in quorum mode: what etcd has recorded, and what was applied to PostgreSQL.
  *
- * @param known whether etcd has said what it has on record, since the key is held
- * @param recorded what etcd was last seen to have, while the key is held
- * @param applied what PostgreSQL counts by, as far as it was told in this life of the agent
- * @param foundAsync whether this agent found PostgreSQL without a synchronous set of quorum mode; it matters only until etcd answers
+ * @param known whether etcd has returned its record since the leader key was acquired
+ * @param recorded etcd's record as last read, while the key is held
+ * @param applied the set that this agent has applied to PostgreSQL
+ * @param foundAsync whether this agent found PostgreSQL without a synchronous set of quorum mode; it matters only until
+ *     etcd answers
  * @param lag of the standbys, where the cluster is not strict
  */
 @Withers
@@ -26,20 +27,21 @@ record Acknowledging(
             new Acknowledging(false, Optional.empty(), Optional.empty(), false, StandbyLag.NONE);
 
     /**
-     * What PostgreSQL was told.
+     * A value of {@code synchronous_standby_names}.
      *
-     * @param barrier the end of WAL after every process of a running server had heard of it; what a standby acknowledges from there on
-     *     is counted by it
-     * @param end the end of WAL when the last process was seen to have heard of it: nothing beyond is acknowledged by any other set
+     * @param barrier the end of WAL after every process of a running server was signalled; acknowledgements beyond it
+     *     count under this set
+     * @param end the end of WAL when the last process was seen to have reloaded; no other set acknowledges anything
+     *     beyond it
      */
     record Applied(Epoch epoch, StandbySet standbys, Optional<Lsn> barrier, Optional<Lsn> end) {}
 
-    /** Etcd has said so. */
+    /** After a read of etcd's record. */
     Acknowledging recorded(Optional<StoredStandbys> seen) {
         return new Acknowledging(true, seen, applied, false, lag);
     }
 
-    /** Another may lead by now, and have its own on record. */
+    /** The leadership is over, and another primary may have changed the record. */
     Acknowledging unrecorded() {
         return new Acknowledging(false, Optional.empty(), applied, false, lag);
     }
@@ -48,17 +50,17 @@ record Acknowledging(
         return withApplied(Optional.of(new Applied(epoch, standbys, barrier, Optional.empty())));
     }
 
-    /** Every process of PostgreSQL has heard of it. */
+    /** Every process of PostgreSQL has reloaded. */
     Acknowledging heard(Optional<Lsn> end) {
         return withApplied(applied.map(now -> new Applied(now.epoch(), now.standbys(), now.barrier(), end)));
     }
 
-    /** PostgreSQL waits for nobody. */
+    /** PostgreSQL has no synchronous standbys. */
     Acknowledging countsNobody() {
         return applied(Epoch.NONE, StandbySet.NONE, Optional.empty());
     }
 
-    /** Nothing is known of what PostgreSQL counts by. */
+    /** PostgreSQL's setting is unknown. */
     Acknowledging unapplied() {
         return withApplied(Optional.empty());
     }

@@ -19,23 +19,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the shell has to do, in the order given. Those with an {@code id} run beside the loop and come back as an
- * {@link Input} with that id; at most one {@link Serve}, one {@link Kill} and one {@link Call} are under way at any time.
+ * What the agent's process has to do, in the order given. An action with an {@code id} runs beside the loop, and its
+ * result is an {@link Input} with that id. At most one {@link Serve}, one {@link Kill} and one {@link Call} are under
+ * way at a time.
  */
 public sealed interface Action {
 
-    /** The fence: end every process of the server, whatever else is under way. */
+    /** Fencing: kill every process of the server, whatever else is under way. */
     record Kill(long id) implements Action {}
 
     /**
-     * Until when the server may accept writes, for those who watch over this agent; empty when it cannot or needs no deadline. A work that gives writes
-     * is begun only when the deadman has acknowledged it ({@link Input.DeadlineAcknowledged}).
+     * Sets the write deadline; empty if the server cannot accept writes or needs no deadline. Work that enables writes
+     * begins only after {@link Input.DeadlineAcknowledged}.
      *
-     * @param freezeNanos how long it stays frozen after that moment before it is killed
+     * @param freezeNanos how long the server stays frozen after the deadline before it is killed
      */
     record MoveDeadline(Optional<Long> untilNanos, long freezeNanos) implements Action {
 
-        /** It is killed at that moment. */
+        /** The server is killed at the deadline. */
         public MoveDeadline(Optional<Long> untilNanos) {
             this(untilNanos, 0);
         }
@@ -54,20 +55,20 @@ public sealed interface Action {
     /** Work on the server or its data directory. */
     record Serve(long id, ServerWork work) implements Action {}
 
-    /** A look at the server. */
+    /** Poll the server. */
     record Observe(long id) implements Action {}
 
     /**
-     * Commit something small on the primary.
+     * Commit a heartbeat write on the primary.
      *
-     * @param count by whom PostgreSQL has to count while it waits for standbys; absent when it shall wait for none
+     * @param count the synchronous standbys that PostgreSQL must be configured to wait for; empty for a local commit
      */
     record Sing(long id, Optional<Count> count) implements Action {}
 
-    /** Standbys whose acknowledgements under their names of {@code epoch} are waited for. */
+    /** The standbys that a commit waits for, under their names of {@code epoch}. */
     record Count(Epoch epoch, StandbySet standbys) {}
 
-    /** A look at the repository of backups; on the leader it is made ready for the server first. */
+    /** Check the backup repository. A primary prepares it for the server first. */
     record LookAtArchive(long id, ServerSettings settings, boolean leads) implements Action {}
 
     /** Stop the backup or restore {@code running}, and delete what a restore of that operation has made. */
@@ -76,7 +77,7 @@ public sealed interface Action {
     /** Take a backup of the server. */
     record Backup(long id, ServerSettings settings, BackupType type, boolean takesOver) implements Action {}
 
-    /** Make data of another time from a backup, beside the server. */
+    /** Restore a backup into a directory beside the server's. */
     record Restore(long id, ServerSettings settings, OperationId operation, Restoration restoration)
             implements Action {}
 
@@ -89,25 +90,25 @@ public sealed interface Action {
     /** A call to etcd. */
     record Call(long id, LeaseCall call) implements Action {}
 
-    /** Bring the pledge to disk: fsync of the file and of its directory. */
+    /** Write the agent state file, with fsync of the file and of its directory. */
     record Save(long id, Pledge pledge) implements Action {}
 
-    /** Keep this configuration for the next start. */
+    /** Save this configuration for the next start. */
     record KeepConfig(AgentConfig config) implements Action {}
 
     /** Answer one channel. */
     record Send(long channel, FromAgent message) implements Action {}
 
-    /** Close a channel: that orchestrator attaches anew if it is still there. */
+    /** Close a channel. An orchestrator that still runs connects again. */
     record HangUp(long channel) implements Action {}
 
-    /** Look what of the inside of the server somebody has changed by hand, and answer that channel. */
+    /** Look for manual changes of roles, databases and settings, and answer on that channel. */
     record FindDrift(long channel, long question, List<CatalogObject> drops) implements Action {}
 
-    /** Tell every channel. */
+    /** Send the report on every channel. */
     record Tell(AgentReport report) implements Action {}
 
-    /** Show the report in etcd; as the leader, when the lease is given. Best effort. */
+    /** Publish the report in etcd, and with a lease also the primary's keys. Best effort. */
     record Publish(AgentReport report, Optional<LeaseHandle> leader) implements Action {}
 
     /** End the agent, not PostgreSQL. */

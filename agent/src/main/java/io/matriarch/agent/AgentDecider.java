@@ -8,16 +8,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What an agent does next: a pure function of its state, one input and the time. It runs inside the agent and, unchanged,
- * inside the simulator.
+ * What an agent does next: a pure function of its state, one input and the time. It runs inside the agent and,
+ * unchanged, inside the simulator.
  *
- * <p>The rules that hold always:
- * <ul>
- *   <li>A1: a server that may accept writes is frozen or killed at its write deadline, whatever else is under way
- *       ({@link WriteDeadline}, {@link LeaseKeeping#fence}); only when no process is left is it stopped, and only then is the key given back.
- *   <li>A2: nothing is done in an epoch before its pledge is on disk ({@link Turn#isPledged}).
- *   <li>A3: nothing is promoted or started as primary without the key of its epoch ({@link Turn#serve} checks).
- *   <li>A4: what a clone replaced is deleted only once the replacement streams ({@link Following}).
+ * <p>The invariants: <ul>
+ * <li>A1: a server that may accept writes is frozen or killed at its write deadline, whatever else is under way
+ *     ({@link WriteDeadline}, {@link LeaseKeeping#fence}). It counts as stopped only when no process is left, and
+ *     only then is the leader key released.
+ * <li>A2: nothing is done in an epoch before that epoch is on disk ({@link Turn#isPledged}).
+ * <li>A3: no server is promoted or started as primary without the leader key of its epoch ({@link Turn#serve}).
+ * <li>A4: the data that a clone replaced is deleted only once the replacement streams ({@link Following}).
  * </ul>
  */
 public final class AgentDecider {
@@ -40,7 +40,7 @@ public final class AgentDecider {
                 : wholeStep(state, input, nowNanos, skipped);
     }
 
-    /** Goes through all there is, also when nothing can come of it. */
+    /** Runs every rule, without the shortcut for a tick that only polls. */
     static Step wholeStep(AgentState state, Input input, long nowNanos, Set<String> skipped) {
         var turn = new Turn(state, nowNanos, skipped);
         Singing.discardPause(turn, nowNanos - state.quiet().untilNanos());
@@ -65,7 +65,7 @@ public final class AgentDecider {
                 turn.sideFeature("the backups", () -> Archiving.pursue(turn));
             }
             WriteDeadline.update(turn);
-            // An outcome that has come up just now does not wait for whatever comes next.
+            // A task that has ended in this step is saved at once.
             Reporting.save(turn);
         }
         Reporting.observe(turn);
@@ -107,7 +107,7 @@ public final class AgentDecider {
         }
     }
 
-    /** One step towards the goal, from whatever the server is now; at most one work at a time. */
+    /** One step towards the assignment; at most one main work runs at a time. */
     private static void converge(Turn turn) {
         if (!turn.duty.isIdle()) {
             return;
@@ -164,7 +164,7 @@ public final class AgentDecider {
         }
     }
 
-    /** From whom a server is to stream; empty when from nobody. */
+    /** The upstream that an assignment names, if any. */
     static Optional<Upstream> followed(Assignment goal) {
         return switch (goal) {
             case Assignment.Lead lead -> lead.upstream().map(StandbyLeading::server);
@@ -173,7 +173,7 @@ public final class AgentDecider {
         };
     }
 
-    /** The same by the present assignment. One site follows the primary of the other, wherever that is. */
+    /** The upstream of the current assignment. A standby site follows whichever server is the other site's primary. */
     static Optional<Upstream> upstream(Turn turn) {
         return turn.pledge
                 .assignment()
@@ -184,11 +184,11 @@ public final class AgentDecider {
 
     static Upstream upstreamOf(Assignment.Follow goal) {
         var server = serverOf(goal);
-        // A leader that counts is followed before it leads.
+        // In quorum mode standbys connect to the successor before it is promoted.
         return goal.leaderReady() && !goal.quorum() && goal.relay().isEmpty() ? server.asPrimary() : server;
     }
 
-    /** The same, whatever it is by now. */
+    /** The same server, whether it is a primary or a standby. */
     static Upstream serverOf(Assignment.Follow goal) {
         return new Upstream(
                 goal.relay()
@@ -201,9 +201,9 @@ public final class AgentDecider {
     }
 
     /**
-     * Finds out what a stopped server is: what lies on disk and where its WAL ends.
+     * Inspects the data directory of a stopped server, and finds the end of its WAL.
      *
-     * @return whether that is known, or a server runs
+     * @return whether both are known, or a server runs
      */
     static boolean describe(Turn turn) {
         if (!turn.server.isDown()) {

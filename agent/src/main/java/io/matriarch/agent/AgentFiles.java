@@ -20,9 +20,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The agent's own files, in {@code <base>/<instance>/agent}, which only its user can read: {@code config.json},
- * {@code state.json} (the pledge), {@code agent.sock} or {@code socket-path} (where the socket is instead), {@code agent.pid},
- * {@code deadman.sock} or {@code deadman-path}, and {@code lock}. An agent holds the lock as long as it lives, so there is one to an instance.
+ * The agent's own files, in {@code <base>/<instance>/agent}, which only its user can read: {@code config.json}, {@code
+ * state.json} (the agent state file), {@code agent.sock} or {@code socket-path} (which names another place for it),
+ * {@code agent.pid}, the watchdog's {@code deadman.sock} or {@code deadman-path}, and {@code lock}. An agent holds the
+ * lock until it exits, so an instance has only one.
  */
 public final class AgentFiles implements AutoCloseable {
 
@@ -45,7 +46,7 @@ public final class AgentFiles implements AutoCloseable {
     }
 
     /**
-     * Takes possession of an instance's directory.
+     * Locks an instance's directory.
      *
      * @throws IOException when another agent has it, or it cannot be written
      */
@@ -79,7 +80,7 @@ public final class AgentFiles implements AutoCloseable {
         try (var lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.WRITE)) {
             return locked(lock);
         } catch (IOException unusable) {
-            // Opening the files says what is wrong.
+            // Opening the files then reports the error.
             return true;
         }
     }
@@ -106,7 +107,7 @@ public final class AgentFiles implements AutoCloseable {
      * Reads the configuration that an agent is started with.
      *
      * @throws IOException when it cannot be read
-     * @throws IllegalArgumentException when it is none; quotes nothing of it
+     * @throws IllegalArgumentException when it is invalid; the message quotes none of it
      */
     static AgentConfig config(Path file) throws IOException {
         return ProtocolJson.read(Files.readString(file), AgentConfig.class);
@@ -125,12 +126,11 @@ public final class AgentFiles implements AutoCloseable {
     }
 
     /**
-     * The pledge of the last agent here. One that cannot be read is no reason to begin afresh: what was promised would be
-     * forgotten. That agent may have died after it put the file in place and before that was on disk, so it is brought there
-     * before anybody acts on it (A2).
+     * Reads the agent state file. An unreadable file is an error, because starting afresh would forget the accepted
+     * epoch. The previous agent may have died between the rename and the fsync, so the directory is synced first (A2).
      *
      * @throws IOException when it cannot be read
-     * @throws IllegalArgumentException when it is none
+     * @throws IllegalArgumentException when it is invalid
      */
     Pledge pledge() throws IOException {
         var file = directory.resolve("state.json");
@@ -138,7 +138,10 @@ public final class AgentFiles implements AutoCloseable {
         return Files.exists(file) ? ProtocolJson.read(Files.readString(file), Pledge.class) : Pledge.NONE;
     }
 
-    /** Returns once the pledge is on disk (A2), be it full: who cannot pledge can neither hand over nor be told to follow. */
+    /**
+     * Returns once the state is on disk (A2). It works on a full disk too, because an agent that cannot save an epoch
+     * can neither hand over nor follow a new primary.
+     */
     public void keep(Pledge pledge) throws IOException {
         state.replace(ProtocolJson.write(pledge) + "\n");
         forceDirectory();
@@ -150,17 +153,17 @@ public final class AgentFiles implements AutoCloseable {
         forceDirectory();
     }
 
-    /** Where the control socket shall be; tells those who look for it when that is not the usual place. */
+    /** Where to bind the control socket. */
     Path socket() throws IOException {
         var usual = directory.resolve("agent.sock");
         if (isShortEnough(usual)) {
             return usual;
         }
-        // Its name is not to be guessed, so nobody can have been there first; mode 0700.
+        // The name is random, so no other user can have created it first; mode 0700.
         return Files.createTempDirectory(Path.of("/tmp"), "matriarch-").resolve("agent.sock");
     }
 
-    /** The socket listens. */
+    /** Call it once the socket listens. Records its path if that is not the usual one. */
     void announce(Path socket) throws IOException {
         Files.setPosixFilePermissions(socket, PRIVATE_FILE);
         if (!socket.startsWith(directory)) {
@@ -168,7 +171,7 @@ public final class AgentFiles implements AutoCloseable {
         }
     }
 
-    /** The socket listens no more. */
+    /** Removes the socket and the record of its path. */
     void withdraw(Path socket) throws IOException {
         Files.deleteIfExists(socket);
         if (!socket.startsWith(directory)) {
@@ -180,7 +183,7 @@ public final class AgentFiles implements AutoCloseable {
         }
     }
 
-    /** Where the deadman's socket is, or shall be. It outlives its agent, so each agent has to find the same place. */
+    /** The path of the watchdog's socket. The watchdog outlives its agent, so every agent has to find the same path. */
     Path deadmanSocket() throws IOException {
         var known = deadmanSocket(directory);
         if (isShortEnough(known) && Files.isDirectory(known.resolveSibling("."))) {
@@ -204,7 +207,7 @@ public final class AgentFiles implements AutoCloseable {
         return socket.toString().getBytes(StandardCharsets.UTF_8).length <= LONGEST_SOCKET_PATH;
     }
 
-    /** Replaces a file at once by another that is on the disk before it gets its name, and whose name is on the disk too. */
+    /** Replaces a file atomically, with fsync of the content before the rename and of the directory after it. */
     private void write(String name, String text) throws IOException {
         var fresh = directory.resolve("." + name + ".new");
         Files.deleteIfExists(fresh);

@@ -53,8 +53,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shell of {@link AgentDecider}: one thread takes inputs from a queue, steps, and hands the actions out. What blocks runs on
- * threads of its own, and what comes of it is the next input.
+ * The shell of {@link AgentDecider}: one thread takes inputs from a queue, steps, and dispatches the actions. Blocking
+ * actions run on other threads, and their results become inputs.
  */
 final class AgentLoop {
 
@@ -62,14 +62,14 @@ final class AgentLoop {
     private static final int ROUTINE_THREADS = 2;
     private static final long EXIT_CAUSE_MILLIS = 100;
     private static final Duration LOOK_PATIENCE = Duration.ofSeconds(1);
-    /** Somebody waits for the answer. */
+    /** A user waits for the answer. */
     private static final Duration DRIFT_PATIENCE = Duration.ofSeconds(4);
 
     private static final Duration CONFIG_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration WATCHDOG_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration WATCHDOG_POLL = Duration.ofMillis(10);
 
-    /** How much of the patience for a shutdown clients are given before it begins. */
+    /** Clients get a tenth of the shutdown's timeout to finish before it begins. */
     private static final int PART_TO_SETTLE = 10;
 
     /** After a change of primary, the clients that were held get the processors for so long. */
@@ -77,14 +77,14 @@ final class AgentLoop {
 
     /** How the agent ended. */
     enum End {
-        /** It was told to. */
+        /** On request. */
         RETIRED,
         /** An internal error: PostgreSQL is left to the watchdog process. */
         BROKEN
     }
 
     /**
-     * Where actions go.
+     * What carries out the actions.
      *
      * @param settle lets clients finish what they have begun before the server stops, for a bounded time
      */
@@ -119,9 +119,7 @@ final class AgentLoop {
     private volatile Deadline clientsFirst;
     private volatile boolean ended;
 
-    /**
-     * @param inputs where all others put theirs
-     */
+    /** @param inputs the queue that all other threads add to */
     AgentLoop(AgentState initial, Inbox inputs, Outlets outlets, Failures failures, Ticker ticker) {
         this.storedConfig = initial.config();
         this.failures = failures;
@@ -195,7 +193,7 @@ final class AgentLoop {
                 return ticker.nanos();
             }
         }
-        // First, so that whoever stops the server finds everybody told.
+        // First, so that the sidecars know of a stop before it begins.
         outlets.seen().accept(step.next());
         state = step.next();
         notePrimary();
@@ -536,7 +534,7 @@ final class AgentLoop {
                         () -> LOG.debug("{}: {}", AgentStory.of(work), result));
     }
 
-    /** A line whenever the agent has become something else. */
+    /** Logs a line for each change of the agent's status. */
     private static void tellPeople(AgentState before, AgentState after) {
         if (after.isolation().isFrozen() && !before.isolation().isFrozen()) {
             LOG.warn("freezing PostgreSQL before pg_failover_delay ends: no member, etcd or orchestrator answers");
@@ -552,7 +550,9 @@ final class AgentLoop {
         }
     }
 
-    /** The cause goes first, so that the failover can name it, but a slow disk may not delay the news. */
+    /**
+     * The cause goes first, so that the failover can name it, but a slow disk must not delay the report of the exit.
+     */
     private void exited() {
         var cause = CompletableFuture.supplyAsync(outlets.server()::exitCause, Thread::startVirtualThread);
         try {

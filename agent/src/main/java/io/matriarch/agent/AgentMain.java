@@ -58,9 +58,9 @@ import org.slf4j.MDC;
  */
 public final class AgentMain {
 
-    /** The agent has ended as it should. */
+    /** The agent has exited normally. */
     public static final int DONE = 0;
-    /** Another agent of this instance runs, or files and sockets cannot be had; the reason is in the log. */
+    /** Another agent of this instance runs, or a file or socket cannot be opened; the reason is in the log. */
     public static final int CANNOT_START = 1;
     /** The configuration cannot be read. */
     public static final int BAD_CONFIGURATION = 2;
@@ -273,7 +273,10 @@ public final class AgentMain {
         }
     }
 
-    /** A server that runs is not kept waiting for its lease, and a new member has nothing to do harm with. */
+    /**
+     * etcd is asked only before PostgreSQL is started. A running server must not wait for its lease, and a new member
+     * can do no harm.
+     */
     private static boolean mayStart(IdentityGuard identity, Home home, AgentFiles files, AgentEtcd dcs)
             throws IOException, InterruptedException {
         var etcd = dcs.lease().caller();
@@ -323,7 +326,7 @@ public final class AgentMain {
                 : OsAccount.ofThisProcess();
     }
 
-    /** Its programs work in the instance's directory, which this process has made. */
+    /** PostgreSQL's programs work in the instance's directory, which this process has created. */
     private static void giveTo(OsAccount account, Path directory) throws IOException {
         if (!account.prefix().isEmpty()) {
             var owner =
@@ -332,14 +335,15 @@ public final class AgentMain {
         }
     }
 
-    /** The beginning of the hash of the jar that runs, as those who install it reckon it; a word when it is no jar. */
+    /**
+     * The first digits of the SHA-256 of the running jar, as the orchestrator computes them; "classes" without a jar.
+     */
     private static String build() throws IOException {
         var jar = ClassPath.entryOf(AgentMain.class);
         if (!Files.isRegularFile(jar)) {
             return "classes";
         }
-        // Those who uploaded it put the hash into its name: no need to read 60 MB before the first look at the
-        // server.
+        // The orchestrator puts the hash into the file name, which saves reading 60 MB before the first poll.
         var name = String.valueOf(jar.getFileName());
         if (name.matches("matriarch-[0-9a-f]{16}\\.jar")) {
             return name.substring("matriarch-".length(), "matriarch-".length() + BUILD_DIGITS);

@@ -50,15 +50,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An agent with everything it needs, from its start to its end. At its end PostgreSQL is left as it is, running or not: another
- * agent takes over. A leader's lease is not given back then either; the successor resumes it, and without a successor the deadman
- * kills the server before it runs out.
+ * Wires an agent together and runs it. When it exits, PostgreSQL is left as it is and a primary's lease is not
+ * released. The next agent resumes the lease; without one, the watchdog fences the server before the lease expires.
  */
 final class AgentProcess {
 
     private static final Logger LOG = LoggerFactory.getLogger(AgentProcess.class);
     private static final int SIDECAR_BACKLOG = 256;
-    /** How long a new agent puts off other work until it has authority. */
+    /** How long a new agent puts off other work until it has resumed the lease. */
     private static final Duration LEASE_FIRST = Duration.ofSeconds(3);
 
     private final AgentConfig config;
@@ -74,7 +73,7 @@ final class AgentProcess {
     private final String build;
     private final Ticker ticker;
     private final InstantSource clock;
-    /** When this instance last led and accepted writes, unless another has taken its place; known to the loop alone. */
+    /** When this instance last accepted writes as primary, unless another has replaced it. Used only by the loop. */
     private Optional<Long> led = Optional.empty();
 
     private final LastAnswer lastAnswer = new LastAnswer();
@@ -85,7 +84,7 @@ final class AgentProcess {
     /**
      * @param etcdSettings takes the endpoints and credentials for {@code lease} from each configuration
      * @param walDirectory pg_wal of the server
-     * @param build which jar runs, for those who replace it
+     * @param build identifies the running jar to the orchestrator
      */
     AgentProcess(
             AgentConfig config,
@@ -121,8 +120,8 @@ final class AgentProcess {
     /**
      * Runs until the agent is told to end.
      *
-     * @param running is handed the way to end it from outside, once
-     * @throws IOException when its files or its sockets cannot be had
+     * @param running is given, once, a function that stops the agent
+     * @throws IOException when its files or sockets cannot be opened
      */
     AgentLoop.End run(Failures failures, Consumer<Runnable> running) throws IOException, InterruptedException {
         var inputs = new Inbox();
@@ -325,7 +324,7 @@ final class AgentProcess {
                         why.map(reason -> "cannot bind the REST port %d: %s".formatted(port, reason)));
     }
 
-    /** Behind everything that is really to be done. */
+    /** The warm-up has the lowest priority, so that it delays no real work. */
     private void awaitLeaseAndRehearse() {
         try {
             var _ = resumed.await(LEASE_FIRST.toMillis(), TimeUnit.MILLISECONDS);

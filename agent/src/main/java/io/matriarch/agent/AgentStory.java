@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What an agent does and becomes, in the words of its log: the story that an operator reads at night. */
+/** The log's wording for what the agent does and for its status. */
 final class AgentStory {
 
     private AgentStory() {}
@@ -73,7 +73,7 @@ final class AgentStory {
                 : "it must no longer accept writes";
     }
 
-    /** How a work has ended, where it did not end well. */
+    /** Empty unless the work failed or timed out. */
     static Optional<String> complaint(WorkResult result) {
         return switch (result) {
             case WorkResult.Plain(var outcome) -> complaint(outcome);
@@ -101,7 +101,7 @@ final class AgentStory {
         return complaint(outcome).orElse("done");
     }
 
-    /** What came of asking etcd. */
+    /** A call to etcd and its result. */
     static String of(LeaseCall call, LeaseAnswer answer) {
         return switch (call) {
                     case LeaseCall.Acquire(var epoch, var claim) -> "acquiring leader key, epoch %s: ".formatted(epoch);
@@ -145,7 +145,7 @@ final class AgentStory {
         return "no response from etcd, outcome unknown (%s)".formatted(why);
     }
 
-    /** What it tells orchestrators, without figures. */
+    /** The status line: the report without its changing numbers. */
     static String of(AgentReport report) {
         var server = report.postgres();
         var line = new StringBuilder("epoch ")

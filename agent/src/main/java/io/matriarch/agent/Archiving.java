@@ -14,19 +14,19 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Backups, restores and the archive of WAL. They change nothing about the server, and may take hours: nothing else waits for them. A
- * backup fails when the server that it copies ends; what is restored is made beside it, and taken only by {@link Leading}.
+ * Backups, restores and the WAL archive. They do not change the server and may take hours, so nothing waits for them. A
+ * backup fails when the server stops. A restore goes into a separate directory, which only {@link Leading} switches to.
  */
 final class Archiving {
 
     private static final Duration LOOK = Duration.ofSeconds(30);
 
-    /** A look that has not come back by then never will; its shell bounds it to less. */
+    /** A check that has not returned by then is taken as lost; its own timeout is shorter. */
     private static final Duration LOOK_LIMIT = Duration.ofMinutes(10);
 
     private Archiving() {}
 
-    /** What a work is to do with the repository; empty when that is nothing. */
+    /** Empty for a task that does not use the repository. */
     static Optional<Job> jobOf(ToAgent.Perform perform) {
         return switch (perform.work()) {
             case BACKUP_FULL -> Optional.of(new Job.Backup(BackupType.FULL, false));
@@ -48,7 +48,7 @@ final class Archiving {
         }
     }
 
-    /** A job that has begun ends when its program has. Restored data that this server is told to lead with stay. */
+    /** A job that has begun ends when its program has exited. Restored data that the assignment promotes is kept. */
     static void cancel(Turn turn, OperationId operation) {
         var job = turn.archive.job().filter(ordered -> ordered.operation().equals(operation));
         var isInUse = turn.pledge.assignment().orElse(null) instanceof Assignment.Lead lead
@@ -62,7 +62,7 @@ final class Archiving {
         }
     }
 
-    /** Begins what was ordered, and looks at the repository now and then. */
+    /** Begins the requested job, and checks the repository at intervals. */
     static void pursue(Turn turn) {
         if (turn.config.settings().around().backups().isEmpty()) {
             turn.archive.job().filter(job -> job.id().isEmpty()).ifPresent(job -> {
@@ -76,7 +76,7 @@ final class Archiving {
             return;
         }
         if (turn.duty.reconfigure() || turn.duty.isAt(ServerWork.Reconfigure.class)) {
-            // What pgBackRest goes by is being written.
+            // pgBackRest's configuration is being written.
             return;
         }
         var leads = turn.server.isUp() && turn.server.seen().isWritable();

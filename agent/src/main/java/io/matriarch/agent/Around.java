@@ -22,7 +22,7 @@ import io.matriarch.protocol.internal.site.SitePair;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Everything around PostgreSQL on this node, which follows from what the agent knows. */
+/** The features around PostgreSQL on this host, which follow the agent's state. */
 record Around(
         SidecarKeeper sidecars,
         AddressKeeper address,
@@ -33,7 +33,9 @@ record Around(
         Callbacks callbacks,
         Troubles troubles) {
 
-    /** From now on {@code ear} hears what is wrong around PostgreSQL, each time that it changes, and of software that has come. */
+    /**
+     * From now on {@code ear} gets each change of the health conditions, and each installation of extension packages.
+     */
     void begin(Consumer<Input> ear) {
         troubles.listen(all -> ear.accept(
                 new Input.Surrounded(all)));

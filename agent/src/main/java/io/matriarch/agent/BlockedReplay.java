@@ -6,8 +6,8 @@ import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import java.time.Duration;
 
 /**
- * A synchronous standby whose replay is paused or in a recovery conflict starts no WAL receiver, so it acknowledges nothing to a new
- * primary. Its replay is unblocked when, and only when, the primary has too few other standbys to commit.
+ * A synchronous standby whose replay is paused or in a recovery conflict starts no WAL receiver, so it acknowledges
+ * nothing to a new primary. Its replay is unblocked only when the primary has too few other standbys to commit.
  */
 final class BlockedReplay {
 
@@ -16,7 +16,7 @@ final class BlockedReplay {
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(1_500);
 
-    /** One that streams acknowledges, unless it still does so under the name of an earlier epoch. */
+    /** A streaming standby acknowledges commits, unless it still uses the name of an earlier epoch. */
     private static final Duration ASK_AGAIN_WHILE_STREAMING = Duration.ofSeconds(5);
 
     private BlockedReplay() {}

@@ -8,13 +8,14 @@ import io.matriarch.protocol.id.Lsn;
 import java.util.Optional;
 
 /**
- * Small transactions that the agent of a primary commits, to see whether commits get through. Times are monotonic nanoseconds.
+ * The state of the primary's heartbeat writes, which show whether commits succeed. Times are monotonic nanoseconds.
  *
- * @param plain those that wait for the local disk alone
- * @param counted those that wait for standbys, too
- * @param vouch the authority that others have given: standbys by the last counted one, or all members by their consent ({@link Failsafe})
- * @param flushed the end of the server's WAL when it last answered
- * @param acknowledgedIn the last epoch in which one was acknowledged as a client's commit would be
+ * @param plain the writes that wait only for the local disk
+ * @param counted the writes that also wait for synchronous standbys
+ * @param vouch the write deadline that the last synchronous write, or the failsafe acknowledgements of all members,
+ *     allow
+ * @param flushed the end of the server's WAL at the last poll
+ * @param acknowledgedIn the last epoch in which a heartbeat write was acknowledged as a client's commit would be
  */
 @Withers
 record Canary(Line plain, Line counted, Optional<Vouch> vouch, Optional<Lsn> flushed, Epoch acknowledgedIn)
@@ -23,14 +24,14 @@ record Canary(Line plain, Line counted, Optional<Vouch> vouch, Optional<Lsn> flu
     /** A transaction under way. */
     record Flight(long id, Optional<Count> count) {}
 
-    /** Nobody led in a later epoch when they were asked, and nobody will until then. */
+    /** No later epoch had a primary when the other members were asked, and none will before {@code untilNanos}. */
     record Vouch(Epoch epoch, long untilNanos) {}
 
     /**
      * Transactions of one kind, one at a time.
      *
      * @param notBefore when the next may be sent
-     * @param silentSince when the first was sent of those to which nothing was said, in a row
+     * @param silentSince when the first of the consecutive unanswered writes was sent
      */
     record Line(Optional<Flight> flight, long notBefore, Optional<Long> silentSince) {
 
@@ -47,7 +48,7 @@ record Canary(Line plain, Line counted, Optional<Vouch> vouch, Optional<Lsn> flu
             return new Line(flight, notBefore, silentSince.map(since -> moment - since > 0 ? moment : since));
         }
 
-        /** So much of the silence does not count. */
+        /** Takes that much off the silence. */
         Line shortenedBy(long nanos) {
             return new Line(flight, notBefore, silentSince.map(since -> since + nanos));
         }
@@ -66,20 +67,20 @@ record Canary(Line plain, Line counted, Optional<Vouch> vouch, Optional<Lsn> flu
         return new Canary(nothing, nothing, Optional.empty(), Optional.empty(), Epoch.NONE);
     }
 
-    /** Of a server that has ended: nothing comes back any more, and what standbys said still holds. */
+    /** The server has stopped: no write returns any more, but an extension still holds. */
     Canary ended(long now) {
         var nothing = silent(now);
         return new Canary(nothing.plain, nothing.counted, vouch, Optional.empty(), acknowledgedIn);
     }
 
-    /** While the server makes progress, a commit that is late does not hang. */
+    /** While the server flushes WAL, a late commit does not count as hanging. */
     Canary flushedTo(Lsn end, long now) {
         return with().plain(WalProgress.isMade(flushed, end) ? plain.silentFrom(now) : plain)
                 .flushed(Optional.of(end))
                 .build();
     }
 
-    /** One that was sent later may have come back earlier. */
+    /** Writes can return out of order, so an extension is never shortened. */
     Canary vouching(Epoch epoch, long until) {
         var longer = vouch.filter(v -> v.epoch().equals(epoch) && v.untilNanos() - until > 0);
         return withVouch(longer.isPresent() ? longer : Optional.of(new Vouch(epoch, until)));
@@ -89,7 +90,7 @@ record Canary(Line plain, Line counted, Optional<Vouch> vouch, Optional<Lsn> flu
         return withVouch(Optional.empty());
     }
 
-    /** Until when others vouch for a leader of {@code epoch}. */
+    /** The extended write deadline of the primary of {@code epoch}. */
     Optional<Long> vouchesUntil(Epoch epoch) {
         return vouch.isPresent() && vouch.get().epoch().equals(epoch)
                 ? Optional.of(vouch.get().untilNanos())

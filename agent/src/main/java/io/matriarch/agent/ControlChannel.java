@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection of an orchestrator: a JSON document a line, either way. What is said to it waits in a queue, so a peer that does
- * not listen holds nobody up; when it has missed too much, it is hung up on.
+ * One connection of an orchestrator, with one JSON document per line in both directions. Outgoing messages wait in a
+ * queue, so a peer that does not read blocks no thread; the channel is closed when that queue is full.
  */
 final class ControlChannel implements AutoCloseable {
 
@@ -29,7 +29,6 @@ final class ControlChannel implements AutoCloseable {
     private static final int LONGEST_LINE_BYTES = 1 << 20;
     private static final int MOST_UNHEARD = 256;
 
-    /** A line as it came in. */
     private sealed interface Line {
         record Whole(String text) implements Line {}
 
@@ -38,7 +37,7 @@ final class ControlChannel implements AutoCloseable {
 
     private final SocketChannel connection;
     private final FromAgent.Welcome welcome;
-    /** What is still to be said; nothing stands for the end. */
+    /** The messages to send; an empty one closes the channel. */
     private final BlockingQueue<Optional<FromAgent>> unheard = new ArrayBlockingQueue<>(MOST_UNHEARD);
 
     private final ReportDeltas deltas = new ReportDeltas();
@@ -51,7 +50,7 @@ final class ControlChannel implements AutoCloseable {
         writer = Thread.ofVirtual().name("control-writer").start(this::writeAll);
     }
 
-    /** Says this next. */
+    /** Never blocks. */
     void send(FromAgent message) {
         if (!unheard.offer(Optional.of(message))) {
             LOG.warn("closing the channel of an orchestrator that does not read its messages");
@@ -60,9 +59,9 @@ final class ControlChannel implements AutoCloseable {
     }
 
     /**
-     * Reads until the peer hangs up or does not speak our language.
+     * Reads until the peer disconnects or turns out to have another protocol version.
      *
-     * @param greeted called once, with the orchestrator's name, after a proper hello; its answer is on its way by then
+     * @param greeted called once, with the orchestrator's name, after a valid hello has been answered
      * @param received called for every message after that
      */
     void converse(Consumer<String> greeted, Consumer<ToAgent> received) throws IOException {
@@ -123,7 +122,7 @@ final class ControlChannel implements AutoCloseable {
         send(new FromAgent.Rejected(Optional.empty(), reason));
     }
 
-    /** A line without its end; empty at the end of the stream. */
+    /** A line without its terminator; empty at the end of the stream. */
     private static Optional<Line> next(InputStream in) throws IOException {
         var line = new ByteArrayOutputStream();
         var tooLong = false;
@@ -162,7 +161,7 @@ final class ControlChannel implements AutoCloseable {
         }
     }
 
-    /** Says what there is to say, then hangs up. */
+    /** Sends what is queued, then closes the connection. */
     private void finish() {
         try {
             unheard.put(Optional.empty());
@@ -175,7 +174,7 @@ final class ControlChannel implements AutoCloseable {
     @Override
     public void close() {
         closeConnection();
-        // A writer that waits has to end, too; one that finds the queue full finds the connection closed.
+        // Ends a writer that waits for a message. If the queue is full, its next write fails instead.
         if (!unheard.offer(Optional.empty())) {
             LOG.debug("channel closed with {} unsent messages", unheard.size());
         }

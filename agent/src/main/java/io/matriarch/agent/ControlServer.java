@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The agent's end of the control channel: a unix domain socket that only the node's database user can open. Several
- * orchestrators may be connected at once, such as an old one and the one that takes over; all of them hear every report. Of one there is one
- * channel: what the network has kept of an earlier one for long would be an order that is over.
+ * The agent's end of the control channel: a unix socket that only the database's OS user can open. Several
+ * orchestrators may be connected, such as an old one and its replacement, and all get every report. Each has one
+ * channel: a message that was delayed on an earlier one could be outdated.
  */
 final class ControlServer implements AutoCloseable {
 
@@ -40,7 +40,7 @@ final class ControlServer implements AutoCloseable {
     /**
      * Binds and listens.
      *
-     * @param inputs hears of channels and of what comes over them, from any thread
+     * @param inputs gets the channels' events and messages, from any thread
      */
     static ControlServer start(Path socket, FromAgent.Welcome welcome, Consumer<Input> inputs) throws IOException {
         var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -58,7 +58,7 @@ final class ControlServer implements AutoCloseable {
         return server;
     }
 
-    /** Answers one channel, if it is still there. */
+    /** Does nothing if the channel is closed. */
     void send(long channel, FromAgent message) {
         var there = open.get(channel);
         if (there != null) {
@@ -66,7 +66,6 @@ final class ControlServer implements AutoCloseable {
         }
     }
 
-    /** Closes one channel, if it is still there. */
     void hangUp(long channel) {
         var there = open.get(channel);
         if (there != null) {
@@ -83,7 +82,6 @@ final class ControlServer implements AutoCloseable {
         return newest != null;
     }
 
-    /** Tells all. */
     void tell(FromAgent message) {
         open.values().forEach(channel -> channel.send(message));
     }

@@ -1,6 +1,6 @@
 package io.matriarch.agent;
 
-/** The way to keep a pledge: the server receives from nobody, or does not run; what it has stays. */
+/** Makes the server receive WAL from no upstream, or stops it if it may accept writes. Its WAL is kept. */
 final class Detaching {
 
     private Detaching() {}

@@ -9,10 +9,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Works that were asked for: one after the other, each once; how it ended is remembered on disk and reported. */
+/** The tasks that orchestrators request. They run in order and once each; their outcomes are saved and reported. */
 final class Errands {
 
-    /** A work that has not come to its end by then has failed. */
+    /** A task that has not ended by then has failed. */
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
     private static final int MOST_ERRANDS = 16;
@@ -29,7 +29,7 @@ final class Errands {
         return true;
     }
 
-    /** One that the server is working on is finished. */
+    /** A task that has begun is not cancelled. */
     static void cancel(Turn turn, OperationId operation) {
         var begun = first(turn).filter(errand -> errand.begun() || !turn.duty.isIdle());
         var kept = turn.errands.stream()
@@ -42,7 +42,7 @@ final class Errands {
         }
     }
 
-    /** Whether a restart is under way: it waits for no further word. */
+    /** Whether a requested restart is under way, which waits for no further decision. */
     static boolean isRestarting(Turn turn) {
         return first(turn)
                 .filter(errand -> errand.work() == ToAgent.Work.RESTART && errand.begun())
@@ -61,9 +61,9 @@ final class Errands {
     }
 
     /**
-     * Goes on with the oldest errand.
+     * Advances the oldest task.
      *
-     * @return whether it needs the server for itself in this step
+     * @return whether the task needs the server in this step
      */
     static boolean advance(Turn turn) {
         while (!turn.errands.isEmpty() && turn.duty.isIdle()) {
@@ -118,7 +118,7 @@ final class Errands {
             turn.errands = Stream.concat(
                             Stream.of(errand.begin()), turn.errands.stream().skip(1))
                     .toList();
-            // Who asks for it does not wait for what failed before; what fails from now on waits as ever.
+            // A requested restart skips the backoff of earlier failures; new failures back off as usual.
             RepairProgress.endBackoff(turn);
             if (turn.server.isUp()) {
                 turn.serve(turn.stop());
@@ -174,7 +174,7 @@ final class Errands {
         return true;
     }
 
-    /** A work of the server has ended; perhaps it was the errand's. */
+    /** Work on the server has ended, which may end the oldest task. */
     static void ended(Turn turn, ServerWork work, Optional<String> failure) {
         first(turn).ifPresent(errand -> {
             var own = switch (errand.work()) {

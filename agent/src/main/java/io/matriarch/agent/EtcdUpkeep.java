@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The primary's agent watches how full etcd is, warns, and compacts its history if nobody else does. */
+/** The primary's agent watches how full etcd is, warns, and compacts its history unless something else does. */
 final class EtcdUpkeep implements AutoCloseable {
 
     private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(10);
@@ -26,7 +26,7 @@ final class EtcdUpkeep implements AutoCloseable {
     private final Thread thread;
     private volatile Optional<ClusterSettings> leading = Optional.empty();
 
-    /** @param addressCompacts hears whether the holder of the virtual IP, which writes far more, may compact */
+    /** @param addressCompacts is told whether the holder of the virtual IP, which writes far more, may compact */
     EtcdUpkeep(LeaderLease etcd, Consumer<Boolean> addressCompacts, Troubles troubles, Ticker ticker, Pause pause) {
         this.etcd = etcd;
         this.addressCompacts = addressCompacts;

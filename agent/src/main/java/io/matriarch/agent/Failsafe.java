@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a healthy leader in durability mode async goes on without etcd (docs/etcd.md): every other member promises to take no
- * leader key for a while, and the orchestrator carries question and answers. Who counts acknowledgements needs none of it, for there the
- * standbys vouch ({@link Singing}); who shall count them, and has not been able to begin, does.
+ * Lets a healthy primary go on without etcd (docs/etcd.md): every other member agrees not to acquire the leader key for
+ * a while, and the orchestrator relays the request and the acknowledgements. A primary with synchronous standbys does
+ * not need this, because they extend its deadline ({@link Singing}), unless it has not been able to configure them yet.
  */
 final class Failsafe {
 
     private Failsafe() {}
 
-    /** Asks, asks again, and takes back what is not needed any more. */
+    /** Makes, repeats and withdraws the failsafe request. */
     static void pursue(Turn turn) {
         expire(turn);
         var asked = turn.accord.asked().filter(appeal -> !appeal.withdrawn());
@@ -37,7 +37,7 @@ final class Failsafe {
         }
     }
 
-    /** What was asked or promised so long ago binds nobody. */
+    /** Drops requests and acknowledgements that have expired. */
     private static void expire(Turn turn) {
         var over = turn.accord
                 .asked()
@@ -55,7 +55,7 @@ final class Failsafe {
         }
     }
 
-    /** It leads, has had the key for that, and half of its authority is gone without an answer from etcd. */
+    /** Whether this is a primary that has held the leader key, and half of its lease has passed without a renewal. */
     private static boolean isInNeed(Turn turn) {
         var leads = turn.pledge.assignment().isPresent()
                 && turn.pledge.assignment().get() instanceof Lead lead
@@ -74,13 +74,13 @@ final class Failsafe {
         }
         var lease = turn.config.lease();
         var halfNanos = (lease.ttl().toNanos() - lease.margin().toNanos()) / 2;
-        // One that a predecessor left is asked about first.
+        // For the previous agent's lease, etcd is asked first.
         return holding.confirmed()
                 ? !turn.isDue(holding.untilNanos() - halfNanos)
                 : holding.refusal().isEmpty();
     }
 
-    /** Whether its lease lasts as long as what the others have said, or it has nothing to lose any more. */
+    /** Whether the lease outlasts the acknowledgements, or the server is no longer a primary. */
     private static boolean canDoWithout(Turn turn) {
         return turn.isLeasedForAsLong() || (!turn.isToLead() && !turn.server.mayWrite());
     }
@@ -100,7 +100,9 @@ final class Failsafe {
                 false);
     }
 
-    /** The orchestrator says that all of {@code by} have consented. Whether that is everybody is for the leader to say. */
+    /**
+     * The orchestrator reports acknowledgements from {@code by}. The primary itself checks that those are all members.
+     */
     static void confirmed(Turn turn, Appeal appeal, List<InstanceId> by) {
         var valid = turn.accord
                 .asked()
@@ -118,7 +120,7 @@ final class Failsafe {
                 .allMatch(member -> member.equals(turn.config.instance()) || by.contains(member));
     }
 
-    /** A leader asks. Who may lead itself says nothing, and that is a no. */
+    /** A primary's request. A member that may become primary itself refuses by not answering. */
     static void asked(Turn turn, Appeal appeal) {
         if (appeal.withdrawn()) {
             turn.accord
@@ -132,7 +134,10 @@ final class Failsafe {
         }
     }
 
-    /** Whether it neither leads nor is about to: also a call for the key that is under way may still succeed. */
+    /**
+     * Whether this member neither is nor may become primary. A call for the leader key that is under way may still
+     * succeed.
+     */
     private static boolean isOutOfTheWay(Turn turn) {
         return !turn.isToLead()
                 && !turn.server.mayWrite()
@@ -148,7 +153,7 @@ final class Failsafe {
         PersistentState.failsafeEnded(turn);
     }
 
-    /** Whether this agent has promised to take no leader key yet. */
+    /** Whether an acknowledgement still forbids this agent to acquire the leader key. */
     static boolean abstains(Turn turn) {
         var promise = turn.accord.consent();
         if (promise.isEmpty() || turn.isDue(promise.get().untilNanos())) {
@@ -164,8 +169,8 @@ final class Failsafe {
     }
 
     /**
-     * What is told of it: as a leader what it asks, as one of the others what it has promised once that is on disk. A former leader's promise
-     * to its successor comes before what it has taken back itself.
+     * For the report: a primary's request, or a standby's acknowledgement once that is on disk. A former primary's
+     * acknowledgement to its successor comes before its own withdrawn request.
      */
     static Optional<Appeal> told(Turn turn) {
         var asked = turn.accord.asked();

@@ -21,9 +21,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The way to be a standby: stop being primary, then stream if it can, rewind if it diverged, fetch from the WAL archive what
- * the leader has removed, copy the leader if it must. A standby that makes no progress is restarted, and in the end copied ({@link Stall}).
- * Every failure makes the next try wait longer, so a copy is never taken in a loop.
+ * Makes the server a standby of its upstream. It stops a primary, then streams if it can, rewinds if it has diverged,
+ * fetches removed WAL from the archive, and clones as the last resort. A standby that makes no progress is restarted,
+ * and in the end cloned ({@link Stall}). Every failure lengthens the backoff, so clones do not loop.
  */
 final class Following {
 
@@ -37,10 +37,13 @@ final class Following {
 
     private static final Duration LONGEST_BETWEEN_CHECKS = Duration.ofSeconds(60);
 
-    /** A server that accepts no connections and makes no progress for so long is stopped: then its disk says where it stands. */
+    /**
+     * A server that accepts no connections and makes no progress for so long is stopped, so that its position can be
+     * read from disk.
+     */
     private static final Duration SHOULD_ANSWER = Duration.ofSeconds(30);
 
-    /** One that could stream, and neither does nor applies WAL for so long, is restarted. */
+    /** A standby that could stream, but neither streams nor replays WAL for so long, is restarted. */
     private static final Duration SHOULD_ADVANCE = Duration.ofSeconds(60);
 
     private static final String UNTOLD = "PostgreSQL is in recovery and has not reported its WAL position yet";
@@ -48,8 +51,8 @@ final class Following {
     private Following() {}
 
     /**
-     * @param system of the cluster, once it is known; another data directory is left alone
-     * @param leaderReady whether the leader accepts connections on its new timeline
+     * @param system the cluster's identifier, once it is known; a data directory with another one is left alone
+     * @param leaderReady whether the primary accepts connections on its new timeline
      */
     static void pursue(Turn turn, Optional<SystemIdentifier> system, boolean leaderReady, Upstream leader) {
         if (turn.server.isUp() && turn.server.mayWrite()) {
@@ -71,7 +74,7 @@ final class Following {
         }
     }
 
-    /** Whether its data are of the major version that a restore has given up. */
+    /** Whether its data is of the major version that a restore has replaced. */
     static boolean hasReplacedSystem(Turn turn) {
         return turn.pledge.assignment().orElse(null) instanceof Follow follow
                 && follow.history()
@@ -94,8 +97,8 @@ final class Following {
     }
 
     /**
-     * A stopped server says how far it got, and waits. So does one that runs, unless the next leader counts acknowledgements: until that one
-     * leads it has other things to do than to answer questions.
+     * Until the next primary is ready, the server only reports its WAL position. In quorum mode a running standby
+     * connects to the successor early; in async mode that would only slow the promotion down.
      */
     private static void awaitLeader(Turn turn, Upstream next) {
         var known = AgentDecider.describe(turn);
@@ -109,9 +112,9 @@ final class Following {
     }
 
     /**
-     * A running standby streams from the next leader before that one leads, if it simply can: so it is there when the first write has to
-     * be acknowledged. It goes on receiving from wherever it does until then, and so does one that receives from the next leader
-     * already, under the name that counts until now.
+     * A running standby streams from the successor before the promotion if it needs no repair, so that it can
+     * acknowledge the first write. Until then it keeps its upstream. So does a standby that already streams from the
+     * successor, under the name that is still synchronous.
      */
     private static void approach(Turn turn, Upstream next) {
         if (isUncountedAt(turn, next) && turn.duty.side().isEmpty() && turn.mayTry()) {
@@ -131,7 +134,7 @@ final class Following {
         if (shared.isPresent()) {
             var end = turn.server.seen().position();
             if (end.isEmpty()) {
-                // The next look, which is under way, shows it.
+                // The poll under way will show it.
                 return;
             }
             if (shared.get().end().isAtLeast(end.get())) {
@@ -148,15 +151,15 @@ final class Following {
             case Fit.CanStream _, Fit.BlocksCommits _ -> turn.serve(new ServerWork.Follow(next));
             case Fit.InArchive() -> turn.serve(new ServerWork.Follow(next.after(CatchUp.RESTORE_FROM_ARCHIVE)));
             case Fit.Ahead _, Fit.Unknown _, Fit.Untold _ -> RepairProgress.checkFitSoon(turn);
-            // What has to be stopped for it waits until that one leads.
+            // A repair that needs a stop waits until after the promotion.
             case Fit.Diverged _, Fit.OtherFork _, Fit.WalRemoved _, Fit.Foreign _ -> {}
         }
     }
 
     /**
-     * The WAL that the next leader has from the last one, where a standby has its own from there, too, and nothing more can come: it was cut
-     * off, or the last leader gave way and ended there. Up to there both have the same. That need not be asked, and the first write waits
-     * for it.
+     * The successor's WAL from the old primary, if this standby has its WAL from there too and can get no more: it was
+     * detached, or the old primary was demoted. Up to that position both have the same WAL, which saves a comparison
+     * that the first write would wait for.
      */
     private static Optional<SharedWal> shared(Turn turn) {
         return turn.pledge
@@ -173,7 +176,7 @@ final class Following {
                         .isPresent());
     }
 
-    /** A member of a standby site streams from its leader under a name that acknowledges nothing. */
+    /** A member of a standby site streams from its standby leader under a name that is not synchronous. */
     private static boolean isUncountedAt(Turn turn, Upstream next) {
         return SitePair.isIn(turn.config.settings())
                 && isStreamingFrom(turn, next)
@@ -203,7 +206,7 @@ final class Following {
             if (turn.server.leftover() && turn.duty.side().isEmpty()) {
                 turn.serve(new ServerWork.DiscardReplaced());
             } else if (!turn.server.converged()) {
-                // The slots by which others can stream from it as soon as it is to lead.
+                // Creates the slots that other members need once this one is promoted.
                 turn.serve(new ServerWork.Converge());
             } else if (turn.server.seen().userSlots().wantsRestart()) {
                 turn.serve(turn.stop());
@@ -216,8 +219,8 @@ final class Following {
     }
 
     /**
-     * A running standby is told of another leader. Whether it fits is asked first, and again until it is known: PostgreSQL itself would let it
-     * write another fork's WAL of the same timeline number over its own.
+     * Points a running standby at another upstream, but only after their timelines have been compared. PostgreSQL
+     * itself would let WAL of another fork with the same timeline number overwrite its own.
      */
     private static void changeOver(Turn turn, Upstream leader) {
         turn.repair.why().ifPresent(turn::blockedBy);
@@ -254,8 +257,8 @@ final class Following {
     }
 
     /**
-     * It recovers, for as long as that takes, or lacks WAL for that. Without progress it is stopped, and started under the leader once its
-     * disk has said where it stands.
+     * The standby is in recovery and reports no position. Without progress it is stopped, and started again once its
+     * position has been read from disk.
      */
     private static void whenUntold(Turn turn, Upstream leader, boolean advancing) {
         if (mayFollowUnchecked(turn)) {
@@ -280,7 +283,7 @@ final class Following {
         turn.serve(turn.stop());
     }
 
-    /** PostgreSQL would go on looking for its last leader, and take what that one has when it is back: perhaps WAL of another fork. */
+    /** PostgreSQL would keep trying its previous upstream, and could receive WAL of another fork when that returns. */
     private static boolean isLeftByAnother(Turn turn, Upstream leader) {
         var receives =
                 turn.server.seen().upstream().filter(up -> up.streaming()).isPresent();
@@ -292,8 +295,8 @@ final class Following {
     }
 
     /**
-     * A server of another cluster may ship its WAL and not let us ask. Not to a member on a timeline that this cluster wrote itself, where
-     * that server may have other WAL.
+     * An upstream of another cluster may allow streaming but no comparison. Following it unchecked is not safe on a
+     * timeline that this cluster wrote itself, where that server may have other WAL.
      */
     private static boolean mayFollowUnchecked(Turn turn) {
         var timeline = turn.server.seen().timeline();
@@ -325,7 +328,7 @@ final class Following {
                 .isPresent();
     }
 
-    /** A running standby that does not stream: perhaps the leader is only slow to come up, perhaps it can never stream. */
+    /** A running standby does not stream: the upstream may only be slow to start, or the standby may need a repair. */
     private static void mend(Turn turn, Upstream leader) {
         var fit = turn.repair.fit();
         if (fit.isPresent()) {
@@ -370,8 +373,8 @@ final class Following {
     }
 
     /**
-     * A running standby that is tagged nostream. It waits for the next WAL segment most of the time, which is no stall. Each comparison with the
-     * leader also fetches the timeline history.
+     * A running standby that is tagged nostream. It waits for the next WAL segment most of the time, which is no stall.
+     * Each comparison with the primary also fetches the timeline history.
      */
     private static void recoverFromArchive(Turn turn, Upstream leader) {
         var fits = false;
@@ -433,7 +436,9 @@ final class Following {
                 : turn.repair.stall().exceeds(SHOULD_ADVANCE);
     }
 
-    /** PostgreSQL asks for more WAL only when it has applied all that it has; one that is delayed takes its time for that. */
+    /**
+     * PostgreSQL requests more WAL only when it has replayed all that it has, which takes long on a delayed standby.
+     */
     private static String whyNotYet(Turn turn) {
         if (turn.server.seen().replayIsBlocked()) {
             return "not streaming: WAL replay is paused or in a recovery conflict";
@@ -469,8 +474,8 @@ final class Following {
     }
 
     /**
-     * Copies whoever is there for it instead of the leader. Once: where that failed, or the copy lacked WAL that the leader has removed, the
-     * leader itself is copied.
+     * The first attempt clones the assigned source. The primary is cloned if that has failed, or if the clone lacked
+     * WAL that the primary has removed.
      */
     static void copyNow(Turn turn, Upstream leader) {
         var source = turn.pledge
@@ -497,13 +502,13 @@ final class Following {
         switch (fit.get()) {
             case Fit.CanStream _, Fit.BlocksCommits _ -> turn.serve(new ServerWork.StartStandby(leader));
             case Fit.InArchive() -> turn.serve(new ServerWork.StartStandby(leader.after(CatchUp.RESTORE_FROM_ARCHIVE)));
-            // A fork that cannot be rewound is kept in quarantine all the same, and that is the rewind's part.
+            // A fork that cannot be rewound is still quarantined, which the rewind does.
             case Fit.Diverged _, Fit.OtherFork _ -> Rebuilding.begin(turn, new ServerWork.Rewind(leader), leader);
             case Fit.WalRemoved _ -> copy(turn, leader);
             case Fit.Foreign(var theirs) -> turn.blockedBy("the upstream has a different system identifier: " + theirs);
             case Fit.Unknown(var why, var _) ->
                 startUndecided(turn, leader, whole, "the upstream is unreachable: " + why);
-            // The rewind keeps all WAL in quarantine and fails, after which it is copied.
+            // The rewind quarantines all WAL and fails, and a clone follows.
             case Fit.Untold _
             when isUnreadable(turn, whole) -> Rebuilding.begin(turn, new ServerWork.Rewind(leader), leader);
             case Fit.Untold _ -> startUndecided(turn, leader, whole, UNTOLD);
@@ -511,7 +516,7 @@ final class Following {
         }
     }
 
-    /** Only where the leader has all WAL that is here, or an earlier rewind has kept the rest in quarantine. */
+    /** Only if the primary has all WAL of this member, or an earlier rewind has quarantined the rest. */
     private static boolean onlyACloneIsLeft(Turn turn, Fit fit) {
         var stall = turn.repair.stall();
         var fits = fit instanceof Fit.CanStream || fit instanceof Fit.InArchive;
@@ -521,15 +526,18 @@ final class Following {
                 || (fit instanceof Fit.Diverged && stall.rewindsDoNotHelp());
     }
 
-    /** A standby is started first, for it may say itself where its WAL ends; a former primary must not be. */
+    /**
+     * A standby is started first, because it may report the end of its WAL itself. A former primary must not be
+     * started.
+     */
     private static boolean isUnreadable(Turn turn, DataDirectory.Present whole) {
         var stall = turn.repair.stall();
         return whole.standby() ? stall.restartsDoNotHelp() : stall.exceeds(SHOULD_ANSWER);
     }
 
     /**
-     * It was a standby and can at least serve reads; whether it can stream is checked again once it runs. It is told of nobody until then:
-     * one that has less WAL, or does not answer, may have another fork's by the time that it ships any.
+     * A former standby can at least serve reads, and is compared again once it runs. Until then it gets no upstream:
+     * one that is behind or unreachable may later send WAL of another fork.
      */
     private static void startUndecided(Turn turn, Upstream leader, DataDirectory.Present whole, String why) {
         turn.blockedBy(why);

@@ -15,7 +15,7 @@ final class HandsOff {
 
     private HandsOff() {}
 
-    /** In place of every step towards the goal. */
+    /** Replaces every step towards the assignment. */
     static void pursue(Turn turn) {
         if (turn.pledge.assignment().orElse(null) instanceof Assignment.Lead lead
                 && LeaseKeeping.isHeldFor(turn, lead)
@@ -55,7 +55,7 @@ final class HandsOff {
         ServerNews.changedByHand(turn);
     }
 
-    /** The conditions of a report; with the confirmation once no work is under way that changes the server. */
+    /** The conditions for a report. They confirm the pause once no work that changes the server is under way. */
     static List<Condition> told(Turn turn, boolean atWork) {
         return turn.config.keepsHandsOff() && !atWork
                 ? Stream.concat(

@@ -8,20 +8,22 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The hold on the leader key. Calls to etcd are made one at a time, so that a keepalive of an old lease and the taking of a
- * new one cannot overtake each other.
+ * The lease on the leader key. Calls to etcd are made one at a time, so that the renewal of an old lease and the
+ * acquisition of a new one cannot overtake each other.
  *
  * @param handle the lease, as long as the key is not known to be gone
- * @param unanswered by which the key may have been taken, for etcd did not answer
- * @param confirmed false while it is only what a predecessor left behind, or is being given back although its instance is to lead
- * @param untilNanos when authority ends: the last successful call was sent ttl - margin before
- * @param graceNanos until when a server that a predecessor left running may go on without proof of authority
+ * @param unanswered a lease with which the key may have been acquired, because etcd did not answer
+ * @param confirmed false for the previous agent's lease until it is resumed, and for one that is being released while
+ *     the instance is still assigned as primary
+ * @param untilNanos the write deadline by the lease: ttl - margin after the last successful call was sent
+ * @param graceNanos until when a server that the previous agent left running may go on without a confirmed lease
  * @param call the call under way
- * @param calledNanos when the last call was sent that keeps the lease; one that only changes the record of standbys holds no keepalive up
- * @param acquireNotBefore when taking the key may be tried again
- * @param releaseNotBefore when giving it back may be tried again
+ * @param calledNanos when the last call that renews the lease was sent; a call that only changes a record delays no
+ *     renewal
+ * @param acquireNotBefore when acquiring the key may be tried again
+ * @param releaseNotBefore when releasing it may be tried again
  * @param recordNotBefore when recording other standbys may be tried again
- * @param refusal why the key could not be had
+ * @param refusal why the key could not be acquired
  */
 @Withers
 record Holding(
@@ -39,29 +41,26 @@ record Holding(
         implements HoldingBuilder.With {
 
     /**
-     * A server that a predecessor left running as primary gets this long to be proven ours, and is killed then; less, when the
-     * deadman says that less was left. It is longer than the first call to etcd takes in a JVM that has just started on a busy
-     * machine.
+     * How long a new agent has to confirm the lease of a running primary before that is fenced; less if the watchdog's
+     * deadline is earlier. It is longer than the first call to etcd takes in a new JVM on a busy machine.
      */
     static final Duration GRACE = Duration.ofSeconds(4);
 
     /**
-     * What it gets when its agent held the key and nobody knows what was left of it, because the deadman is gone, too: time to
-     * look whether it runs, and for one answer of etcd.
+     * The grace if the previous agent held the key and the watchdog is gone too, so that the remaining time is unknown.
+     * It is enough for one poll and one answer of etcd.
      */
     static final Duration UNWATCHED_GRACE = Duration.ofSeconds(1);
 
     /**
-     * What a server gets whose agent neither held the key nor was to lead. If it turns out to accept writes it is stopped at once; this only
-     * keeps an agent that is slow to start from killing a standby before it has looked at it.
+     * The grace if the previous agent neither held the key nor was assigned as primary. A server that turns out to
+     * accept writes is stopped at once; this only keeps a slow agent from killing a standby before its first poll.
      */
     static final Duration STANDBY_GRACE = Duration.ofSeconds(30);
 
     record CallUnderWay(long id, LeaseCall call, long sinceNanos) {}
 
-    /**
-     * @param vigil what the predecessor's deadman says
-     */
+    /** @param vigil the previous agent's last order to the watchdog */
     static Holding found(Pledge pledge, Vigil vigil, long now) {
         var left = pledge.lease();
         // As if the last call had been long ago: the first attempt to resume is made at once.
@@ -100,7 +99,10 @@ record Holding(
         return isValidAt(now) && handle.filter(h -> h.epoch().equals(epoch)).isPresent();
     }
 
-    /** The last moment at which a writable server may still run. Grace is for what is not proven; proof may end before it. */
+    /**
+     * The last moment at which a writable server may run. A confirmed lease replaces the grace, also if it ends
+     * earlier.
+     */
     long deadlineNanos() {
         return handle.isPresent() && confirmed ? untilNanos : graceNanos;
     }
@@ -128,7 +130,7 @@ record Holding(
                 .build();
     }
 
-    /** A keepalive never shortens authority. */
+    /** A renewal never shortens the deadline. */
     Holding renewed(long until, long calledNotBefore) {
         var later = confirmed && untilNanos - until > 0 ? untilNanos : until;
         return with().confirmed(true)
@@ -138,7 +140,7 @@ record Holding(
                 .build();
     }
 
-    /** The key is another's, or nobody's; whatever grace there was ends. */
+    /** The key is lost, which also ends the grace. */
     Holding lost(long now) {
         return with().handle(Optional.empty())
                 .unanswered(Optional.empty())
@@ -152,12 +154,12 @@ record Holding(
         return with().acquireNotBefore(notBefore).refusal(Optional.of(why)).build();
     }
 
-    /** Perhaps the key is ours all the same. */
+    /** The key may have been acquired although etcd did not answer. */
     Holding unanswered(LeaseHandle lease) {
         return withUnanswered(Optional.of(lease));
     }
 
-    /** Only etcd can say by now whether the key is still ours. */
+    /** From now on only etcd can confirm that the key is still held. */
     Holding unproven() {
         return withConfirmed(false);
     }

@@ -22,32 +22,32 @@ public sealed interface Input {
     /** The channel through etcd, open while agents can decide. An answer on it is dropped. */
     long DECIDER_CHANNEL = -1;
 
-    /** An orchestrator has connected and has said a proper hello. */
+    /** An orchestrator has connected and sent a valid hello. */
     record ChannelOpened(long channel) implements Input {}
 
-    /** It is gone. */
+    /** An orchestrator has disconnected. */
     record ChannelClosed(long channel) implements Input {}
 
-    /** It said something. */
+    /** A message of an orchestrator or of a deciding agent. */
     record Received(long channel, ToAgent message) implements Input {}
 
-    /** The postmaster has ended, and no other had been started by then; why is for the next observation to say. */
+    /** The postmaster has exited, and no other had been started by then. */
     record PostmasterExited() implements Input {}
 
-    /** What PostgreSQL has logged as the cause of that. */
+    /** The cause of that exit in PostgreSQL's log. */
     record ExitExplained(String cause) implements Input {}
 
     /** The server that came up at {@code sinceNanos} has accepted no login for too long, for a reason of its own. */
     record LoginsFail(long sinceNanos, String cause) implements Input {}
 
-    /** A look at the server, begun after the action was ordered. */
+    /** The result of a poll that began after its action. */
     record Observed(long id, PostgresReport report) implements Input {}
 
     /**
-     * A canary has come back.
+     * A heartbeat write has ended.
      *
-     * @param sentNanos the monotonic time just before it was sent: authority counts from it
-     * @param outcome done only when all whom it had to wait for have it
+     * @param sentNanos the monotonic time just before it was sent, from which the write deadline counts
+     * @param outcome done only if all standbys that it waited for have flushed it
      */
     record Sung(long id, long sentNanos, Outcome outcome) implements Input {}
 
@@ -60,13 +60,16 @@ public sealed interface Input {
     /** A work has ended, or a kill. */
     record Ended(long id, WorkResult result) implements Input {}
 
-    /** A long work has come this far. */
+    /** The progress of a long work. */
     record Progressed(long id, Progress progress) implements Input {}
 
-    /** etcd has answered, or has not. {@code sentNanos} is the monotonic time just before the call: authority counts from it. */
+    /**
+     * A call to etcd has ended. The write deadline counts from {@code sentNanos}, the monotonic time just before the
+     * call.
+     */
     record Answered(long id, long sentNanos, LeaseAnswer answer) implements Input {}
 
-    /** The repository of backups was looked at. */
+    /** The backup repository was checked. */
     record ArchiveSeen(long id, ArchiveReport report) implements Input {}
 
     /** Damaged pages, gaps in the archive or the jobs have changed. */
@@ -75,23 +78,23 @@ public sealed interface Input {
     /** A backup has ended. */
     record BackedUp(long id, Outcome outcome) implements Input {}
 
-    /** The pledge is on disk, or could not be written. */
+    /** The agent state file is on disk, or could not be written. */
     record Saved(long id, boolean onDisk) implements Input {}
 
-    /** The deadman keeps to this deadline from now on. */
+    /** The watchdog enforces this deadline from now on. */
     record DeadlineAcknowledged(long untilNanos) implements Input {}
 
-    /** This is wrong with the programs around PostgreSQL now, for people. */
+    /** All current health conditions of the sidecars and other side features. */
     record Surrounded(List<Condition> conditions) implements Input {
         public Surrounded {
             conditions = List.copyOf(conditions);
         }
     }
 
-    /** The host has software that it lacked before: a server may be able to do more of what is declared. */
+    /** Extension packages were installed, so more of the declaration may apply. */
     record Supplied() implements Input {}
 
-    /** Whether etcd takes what this agent publishes; said when that changes. */
+    /** Publishing to etcd has begun to fail, or works again. */
     record Heard(boolean byEtcd) implements Input {}
 
     /** A host of the other site has answered, or has not because of {@code problem}. */

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Looks up what the agent's loop does not need.
+ * Looks up for the REST port what the agent's loop does not track.
  *
  * @param lockFile postmaster.pid
  */

@@ -12,10 +12,10 @@ import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The way to be the primary of an epoch: the WAL, then the key, then writes (A3). */
+/** Makes the server the primary of an epoch: first the WAL, then the leader key, then writes (A3). */
 final class Leading {
 
-    /** How long a crashed leader waits for the orchestrator to say whether somebody else leads, before it restarts by itself. */
+    /** How long a crashed primary waits for the orchestrator to choose a failover before it restarts in place. */
     private static final Duration WORD_PATIENCE = Duration.ofSeconds(2);
 
     private static final Duration CHECKPOINT_AGAIN = Duration.ofSeconds(1);
@@ -48,7 +48,7 @@ final class Leading {
         } else if (isRunningStandby(turn)) {
             asStandby(turn, goal);
         } else {
-            // It is coming up as primary; the key may need another epoch meanwhile.
+            // It is starting as primary; the key may be needed for another epoch meanwhile.
             LeaseKeeping.isHeldFor(turn, goal);
         }
     }
@@ -73,7 +73,7 @@ final class Leading {
         }
     }
 
-    /** Whether it is to lead with data that was restored, and has other data. */
+    /** Whether the assignment promotes restored data, and the data directory is still another one. */
     private static boolean isOfAnotherTime(Turn turn, Lead goal) {
         return goal.restored().isPresent()
                 && !turn.server
@@ -103,7 +103,7 @@ final class Leading {
 
     private static void asPrimary(Turn turn, Lead goal) {
         showTimelineInControl(turn);
-        // Somebody else may have promoted it, before it had all that it must have.
+        // It may have been promoted by hand before it had the required WAL.
         if (!turn.hasAuthorityFor(goal.epoch())
                 && lacksWal(goal, turn.server.seen().position())) {
             turn.blockedBy("cannot become primary: missing WAL up to "
@@ -124,8 +124,8 @@ final class Leading {
     }
 
     /**
-     * After a promotion pg_control goes on naming the old timeline until the next checkpoint, which PostgreSQL takes minutes over. A
-     * rewind of the others that reads it meanwhile finds nothing to do. Nobody waits for this one; writes go on.
+     * After a promotion pg_control names the old timeline until the next checkpoint, which takes PostgreSQL minutes. A
+     * pg_rewind that reads it meanwhile finds nothing to do. Writes do not wait for this checkpoint.
      */
     private static void showTimelineInControl(Turn turn) {
         var written = turn.server.seen().timeline();
@@ -165,7 +165,7 @@ final class Leading {
         }
     }
 
-    /** Whether it has not yet received what it must have before it may lead. */
+    /** Whether the server lacks WAL that it needs for its promotion. */
     static boolean lacksWal(Lead goal, Optional<Lsn> position) {
         return goal.notBefore()
                 .filter(needed -> position.filter(has -> has.isAtLeast(needed)).isEmpty())
@@ -227,8 +227,8 @@ final class Leading {
     }
 
     /**
-     * After a crash the orchestrator may know a standby that has all of the WAL and is faster than crash recovery. The key is kept
-     * meanwhile. Nobody attached: nobody to wait for.
+     * After a crash the orchestrator may know a standby that has all WAL and is faster than crash recovery. The leader
+     * key is kept meanwhile. Without a connected orchestrator there is no wait.
      */
     private static boolean awaitsWord(Turn turn) {
         var waits = turn.server.crashed()

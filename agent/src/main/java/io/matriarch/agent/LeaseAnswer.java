@@ -5,7 +5,7 @@ import io.matriarch.lease.LeaderLease.Recording;
 import io.matriarch.lease.LeaderLease.Release;
 import io.matriarch.lease.LeaderLease.Renewal;
 
-/** What came of a {@link LeaseCall}. */
+/** The result of a {@link LeaseCall}. */
 public sealed interface LeaseAnswer {
 
     /** Of {@link LeaseCall.Acquire}. */

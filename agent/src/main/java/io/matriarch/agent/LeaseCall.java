@@ -8,24 +8,24 @@ import io.matriarch.protocol.id.Epoch;
 /** A call to etcd about the leader key. */
 public sealed interface LeaseCall {
 
-    /** Take the key for that epoch, and what goes with it in quorum mode. */
+    /** Acquire the key for that epoch, with the synchronous standby set in quorum mode. */
     record Acquire(Epoch epoch, Claim claim) implements LeaseCall {}
 
-    /** Record other standbys, if what is recorded is still what was seen at that revision. */
+    /** Record another synchronous standby set, if the record still has that revision. */
     record RecordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision) implements LeaseCall {}
 
     /** Record whether the standbys may lag by more than {@code pg_rpo}. */
     record RecordLag(LeaseHandle lease, boolean ahead) implements LeaseCall {}
 
-    /** Is it still ours, after this agent's predecessor held it? */
+    /** Check and renew the previous agent's lease. */
     record Resume(LeaseHandle lease) implements LeaseCall {}
 
-    /** One keepalive. */
+    /** One renewal. */
     record Renew(LeaseHandle lease) implements LeaseCall {}
 
-    /** One that also says in etcd that this one leads on. */
+    /** A renewal that also records in etcd that this primary goes on. */
     record Affirm(LeaseHandle lease) implements LeaseCall {}
 
-    /** Give it back. */
+    /** Release the key. */
     record Release(LeaseHandle lease) implements LeaseCall {}
 }

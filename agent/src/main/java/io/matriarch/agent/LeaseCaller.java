@@ -4,7 +4,7 @@ import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.LeaseTimings;
 import java.time.Duration;
 
-/** Turns calls into calls of etcd, each bounded so that several keepalives fit into one lease. */
+/** Makes the calls to etcd, with timeouts that let several renewals fit into one lease. */
 public final class LeaseCaller {
 
     private static final Duration LEAST = Duration.ofMillis(400);
@@ -33,7 +33,10 @@ public final class LeaseCaller {
         };
     }
 
-    /** How long that call may take. Those by which a primary keeps its role get twice the usual time, so that a slow etcd does not end it. */
+    /**
+     * The timeout of that call. Calls by which a primary keeps its role get twice the usual time, so that a slow etcd
+     * does not demote it.
+     */
     public static Duration patience(LeaseCall call, LeaseTimings timings) {
         var changesRole = call instanceof LeaseCall.Acquire || call instanceof LeaseCall.Release;
         return patience(timings).multipliedBy(changesRole ? 1 : 2);

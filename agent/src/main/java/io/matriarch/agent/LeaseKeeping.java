@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Authority: taking the leader key, renewing it, giving it back, and the fence when it has run out (A1). */
+/** Acquires, renews and releases the leader key, and fences a server that may no longer accept writes (A1). */
 final class LeaseKeeping {
 
     private static final Duration HELD_RETRY = Duration.ofMillis(20);
@@ -26,7 +26,7 @@ final class LeaseKeeping {
     private static final Duration STALE_RETRY = Duration.ofSeconds(1);
     private static final Duration RESUME_RETRY = Duration.ofMillis(50);
 
-    /** A call that has not come back by then never will; its shell bounds it to far less. */
+    /** A call that has not returned by then is taken as lost; its own timeout is far shorter. */
     private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
 
     private static final Duration FIRST_CONTACT = Duration.ofSeconds(30);
@@ -37,7 +37,10 @@ final class LeaseKeeping {
 
     private LeaseKeeping() {}
 
-    /** A1: kills a server that is past its write deadline and cannot stay frozen. Also ends what has to be ended for other reasons. */
+    /**
+     * A1: kills a server that is past its write deadline and cannot stay frozen, or that must not go on for another
+     * reason.
+     */
     static void fence(Turn turn) {
         var server = turn.server;
         if (server.doomed() && HandsOff.sparesProcesses(turn)) {
@@ -62,7 +65,8 @@ final class LeaseKeeping {
     }
 
     /**
-     * Another shall lead, and this one is only starting: what it would accept before a shutdown reached it, the other would not have.
+     * Another member is to be primary while this one starts as primary. The successor would lack what this server
+     * accepts before a shutdown reaches it.
      */
     private static boolean isSucceededWhileStarting(Turn turn) {
         var seen = turn.server.seen();
@@ -84,7 +88,10 @@ final class LeaseKeeping {
                                 && turn.server.seen().role().equals(Optional.of(ServerRole.STANDBY))));
     }
 
-    /** Another shall lead, and the disk does not take the pledge: then it will not take what a shutdown writes either. */
+    /**
+     * Another member is to be primary, and the disk does not take the agent state file. It would not take a shutdown
+     * checkpoint either.
+     */
     private static boolean isSucceededUnpledged(Turn turn) {
         if (turn.isToLead() || turn.isPledged() || !turn.server.seen().isWritable()) {
             return false;
@@ -97,14 +104,17 @@ final class LeaseKeeping {
                         : turn.watch.saveNotBefore() - turn.now > 0);
     }
 
-    /** Another shall lead, and what is made inside this one may take minutes to fail, for it hangs: no shutdown would begin before. */
+    /**
+     * Another member is to be primary, and work on the catalog of this hanging server could delay the shutdown for
+     * minutes.
+     */
     private static boolean isSucceededWhileMaking(Turn turn) {
         return !turn.isToLead() && turn.duty.isAt(ServerWork.Converge.class) && turn.serverHangs();
     }
 
     /**
-     * Another shall lead in a later epoch, and etcd does not say whether the lease that a predecessor left still runs: if it does not,
-     * the other waits for nobody. Then there is no time for grace, nor for a shutdown.
+     * Another member is to be primary in a later epoch, and etcd does not confirm the previous agent's lease. If that
+     * has expired, the successor does not wait, so there is no time for the grace or for a shutdown.
      */
     private static boolean isSucceededUnproven(Turn turn) {
         var holding = turn.holding;
@@ -116,7 +126,7 @@ final class LeaseKeeping {
                         .isPresent();
     }
 
-    /** Does the next call that is due, one at a time. */
+    /** Makes the next call that is due, one at a time. */
     static void keep(Turn turn) {
         var holding = turn.holding;
         if (holding.call().isPresent()) {
@@ -125,7 +135,7 @@ final class LeaseKeeping {
             }
             turn.holding = holding.idle();
         }
-        // What etcd did not answer to may have been done, and whoever leads next would wait for that lease to run out.
+        // An unanswered acquisition may have succeeded, and the next primary would wait for that lease to expire.
         var held = holding.handle().or(holding::unanswered);
         if (held.isPresent() && isToBeReleased(turn)) {
             if (turn.isDue(holding.releaseNotBefore())) {
@@ -153,7 +163,7 @@ final class LeaseKeeping {
         }
     }
 
-    /** Who is to lead, and only makes room for others, may want to start again before etcd has said that the key is gone. */
+    /** A primary that has demoted itself may want to start again before etcd has confirmed the release. */
     private static void release(Turn turn, LeaseHandle handle) {
         if (turn.isToLead()) {
             turn.holding = turn.holding.unproven();
@@ -162,8 +172,8 @@ final class LeaseKeeping {
     }
 
     /**
-     * It is killed because another shall or may lead: should that take long, for its disk stands still, its lease runs out. So the pause between two
-     * tries counts as well, for a lease may last longer than a try.
+     * The server is being killed because another member is or may become primary. If a stalled disk delays that, the
+     * lease has to expire. The pause between two kills counts too, because a lease may outlast one attempt.
      */
     private static boolean isBeingEnded(Turn turn) {
         var isBeingKilled = turn.duty.kill().isPresent() || !turn.hasCome(turn.duty.killNotBefore());
@@ -184,15 +194,15 @@ final class LeaseKeeping {
         }
     }
 
-    /** Never before the server is stopped or was never more than a standby: until then the key says that it may write. */
+    /** Only once the server cannot accept writes: until then the key tells other members that it may. */
     private static boolean isToBeReleased(Turn turn) {
         return !turn.server.mayWrite()
                 && (!turn.isToLead() || Resignation.isDue(turn) || WalIntegrity.isReplaced(turn));
     }
 
     /**
-     * Whether the key is held for {@code epoch}. If not, it is asked for, as often as makes sense, and what stands in the way is
-     * the obstacle.
+     * Whether the server may accept writes in the epoch of {@code goal}. If not, the key is requested when that is due,
+     * and the last refusal becomes the obstacle.
      */
     static boolean isHeldFor(Turn turn, Lead goal) {
         if (turn.hasAuthorityFor(goal.epoch())) {
@@ -211,7 +221,7 @@ final class LeaseKeeping {
                 .isPresent();
     }
 
-    /** Asks for the key of {@code goal}, as often as makes sense. */
+    /** Requests the leader key for {@code goal}, if an attempt is due. */
     static void ask(Turn turn, Lead goal) {
         var holding = turn.holding;
         var resuming = holding.handle().isPresent() && !holding.confirmed();
@@ -226,9 +236,10 @@ final class LeaseKeeping {
     }
 
     /**
-     * Whether a primary that went down may start again. A failover may have been decided by the WAL that it had when it ended, and would lose
-     * whatever it writes from now on. So etcd has to have recorded that it leads on, unless the orchestrator has ordered the restart, or all
-     * members have promised to take no leader key. Where standbys acknowledge, they see to that.
+     * Whether a primary that has stopped may start again. A failover may have been decided by the WAL that it had then,
+     * and would lose its later writes. So etcd has to record first that it goes on, unless the orchestrator has ordered
+     * the restart or all members have acknowledged a failsafe request. In quorum mode the synchronous standbys prevent
+     * that loss.
      */
     static boolean isAffirmed(Turn turn, Lead goal) {
         var lease = turn.holding.handle();
@@ -273,7 +284,10 @@ final class LeaseKeeping {
         return isForgotten ? goal.epoch() : Epoch.NONE.next();
     }
 
-    /** Has other standbys recorded, unless a call is under way: whoever wants it asks again. */
+    /**
+     * Records another synchronous standby set. Does nothing while a call is under way; the caller tries again in a
+     * later step.
+     */
     static void record(Turn turn, StandbyRecord next, long seenRevision) {
         var holding = turn.holding;
         var recently = holding.recordNotBefore();
@@ -383,14 +397,15 @@ final class LeaseKeeping {
             case Renewal.Unknown(var why)
             when !turn.holding.confirmed() ->
                 turn.holding = turn.holding.refused(UNCONFIRMED + why, turn.holding.acquireNotBefore());
-            // What is left of authority stays, and the next keepalive comes in its turn.
+            // The write deadline stays as it is, and the next renewal comes at its usual time.
             case Renewal.Unknown _ -> {}
         }
     }
 
     /**
-     * Under the authority that is left nobody else can have led, so a primary goes on while it writes its key anew. A failover in quorum mode does
-     * not wait for that authority to end, so the key is written only while standbys acknowledge; the next renewal looks again.
+     * etcd has lost the key. Before the write deadline no other member can have become primary, so this one goes on
+     * while it writes the key again. A failover in quorum mode does not wait for that deadline, so the key is written
+     * only while standbys acknowledge; the next renewal checks again.
      */
     private static void forgotten(Turn turn, String why) {
         if (turn.pledge.assignment().orElse(null) instanceof Lead lead
@@ -433,7 +448,7 @@ final class LeaseKeeping {
                 Acknowledgements.readFromEtcd(turn, standbys);
                 turn.holding = turn.holding.withRecordNotBefore(turn.in(UNKNOWN_RETRY));
             }
-            // The next keepalive tells what is there.
+            // The next renewal reads the record.
             case Recording.Unknown _ -> turn.holding = turn.holding.withRecordNotBefore(turn.in(UNKNOWN_RETRY));
         }
     }
@@ -462,7 +477,7 @@ final class LeaseKeeping {
                         turn.holding.untilNanos() + turn.config.lease().margin().toNanos();
                 turn.holding.handle().filter(_ -> turn.hasCome(expired)).ifPresent(lease -> {
                     end(turn);
-                    // An etcd that comes back refreshes every lease, so this one is given back all the same.
+                    // An etcd that comes back refreshes every lease, so this one is still released.
                     turn.holding = turn.holding.unanswered(lease);
                 });
             }
@@ -481,12 +496,12 @@ final class LeaseKeeping {
         turn.holding = turn.holding.lost(turn.now);
     }
 
-    /** Counted from when the call was sent, not from its answer: etcd may have begun to count at once. */
+    /** The write deadline counts from when the call was sent, because etcd may have started the TTL at once. */
     static long authorityOf(Turn turn, long sent, Duration ttl) {
         return sent + ttl.minus(turn.config.lease().margin()).toNanos();
     }
 
-    /** The lease that may be shown as ours. */
+    /** The lease, while it is valid. */
     static Optional<LeaseHandle> valid(Turn turn) {
         return turn.holding.isValidAt(turn.now) ? turn.holding.handle() : Optional.empty();
     }

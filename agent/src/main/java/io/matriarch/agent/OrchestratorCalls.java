@@ -38,7 +38,7 @@ final class OrchestratorCalls implements Orchestrator {
         channel = send;
     }
 
-    /** Takes the replies out of what orchestrators say. */
+    /** Takes the replies out of the orchestrators' messages. */
     void hear(Input input) {
         if (input instanceof Input.Received(var _, ToAgent.Replied(var number, var reply))) {
             Optional.ofNullable(waiting.get(number)).ifPresent(call -> call.complete(reply));

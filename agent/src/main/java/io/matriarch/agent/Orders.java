@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What the orchestrators say. */
+/** Handles the messages of orchestrators and deciding agents. */
 final class Orders {
 
     private Orders() {}
@@ -79,7 +79,8 @@ final class Orders {
             turn.act(new Action.HangUp(channel));
             return;
         }
-        // A primary that hears the same again checks its slots and Matriarch's own roles, and no user's object.
+        // A primary that gets the same configuration again checks its slots and Matriarch's own roles, but no user's
+        // object.
         if (!ServerSettings.of(config).equals(turn.settings())
                 || turn.server.seen().isWritable()) {
             ServerTasks.requestReconfigure(turn);
@@ -95,8 +96,8 @@ final class Orders {
     }
 
     /**
-     * Whether another orchestrator has attached since, and has said itself what is declared: this may be the last word of one that is gone,
-     * which the network has kept for long. Whoever is still there says it anew when it attaches again.
+     * Whether another orchestrator has connected since this one, and has sent its own configuration. This message may
+     * then be a delayed one from an orchestrator that is gone. One that still runs sends it again after reconnecting.
      */
     static boolean isSucceeded(List<Long> channels, long channel) {
         var later = channels.stream().dropWhile(open -> open != channel).skip(1);
@@ -132,7 +133,10 @@ final class Orders {
         PersistentState.accept(turn, assignment);
     }
 
-    /** Whether {@code assignment} leads somewhere else than the present one, so that what failed on the way there is forgotten. */
+    /**
+     * Whether {@code assignment} has another role, epoch or upstream than the current one, so that earlier failures no
+     * longer count.
+     */
     private static boolean isAnotherWay(Turn turn, Assignment assignment) {
         return turn.pledge
                 .assignment()
@@ -151,8 +155,8 @@ final class Orders {
     }
 
     /**
-     * Whether it was thought lost when that was said, and accepts writes again as if nothing had been: it has restarted where it is, for
-     * nobody had said anything. Its next report says so, and then nobody else shall lead.
+     * Whether this primary was taken as lost when the assignment was sent, but has restarted in place and accepts
+     * writes. Its next report shows that, and the failover is then aborted.
      */
     private static boolean isBack(Turn turn, Assignment assignment) {
         return assignment instanceof Assignment.Follow follow
@@ -168,8 +172,9 @@ final class Orders {
     }
 
     /**
-     * An epoch goes one way: all let go, then they are told whom to follow, then that this one leads. Only rest may be wanted at any time.
-     * What an orchestrator said that is gone may have lain in the network for long, and nobody would repeat the newer word.
+     * An epoch has three phases in a fixed order: members detach, learn the successor, and learn that it is ready. Only
+     * a stop may come at any time. An assignment of an earlier phase was delayed in the network, and the newer one
+     * would not be repeated.
      */
     private static boolean isOvertaken(Turn turn, Assignment assignment) {
         return turn.pledge

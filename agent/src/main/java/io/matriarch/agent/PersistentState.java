@@ -119,7 +119,7 @@ final class PersistentState {
         turn.pledge = turn.pledge.with(rebuild.method() == Rebuild.Method.KEEP ? rebuild.wal() : stored.kept(), all);
     }
 
-    /** The WAL that it refused to discard is the primary's now, or an operator has given it up. */
+    /** The WAL that it refused to discard is on the primary by now, or an operator has allowed discarding it. */
     static void keepsNothing(Turn turn) {
         if (turn.pledge.stored().kept().isPresent()) {
             turn.pledge =

@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an agent may not forget, whatever happens to it: fsynced before anything is done because of it (A2).
+ * The content of the agent state file, which is synced to disk before the agent acts on it (A2).
  *
- * @param accepted the highest epoch it was assigned in; nothing of a lower one is accepted any more
- * @param assignment what it was told last
- * @param lease the lease by which it holds the leader key, for its successor to resume
- * @param outcomes of the last works it performed, oldest first, so that none is done twice
- * @param abstains set while it may have promised a leader to take no leader key ({@link Failsafe}): for how long, at the most
- * @param storage the last rewinds and clones, the WAL that it refuses to discard, and the last leader
+ * @param accepted the highest epoch of any assignment; assignments of lower epochs are refused
+ * @param assignment the last one that it accepted
+ * @param lease the lease on the leader key, for the next agent to resume
+ * @param outcomes of the last tasks, oldest first, so that none runs twice
+ * @param abstains set while a failsafe acknowledgement may forbid acquiring the leader key: its longest duration
+ * @param storage the last rewinds and clones, the WAL that it refuses to discard, and the last primary
  * @param waiver set while its primary may run without a write deadline
  */
 @Withers
@@ -70,7 +70,7 @@ public record Pledge(
         outcomes = List.copyOf(outcomes);
     }
 
-    /** One that has promised no leader anything. */
+    /** Without a failsafe acknowledgement. */
     public Pledge(
             Epoch accepted, Optional<Assignment> assignment, Optional<LeaseHandle> lease, List<Outcome> outcomes) {
         this(accepted, assignment, lease, outcomes, Optional.empty());
@@ -94,13 +94,13 @@ public record Pledge(
         return withOutcomes(all.subList(Math.max(0, all.size() - MOST_OUTCOMES), all.size()));
     }
 
-    /** The longest of what was promised counts. */
+    /** The longest acknowledgement counts. */
     Pledge abstaining(Duration binds) {
         var longest = abstains.filter(before -> before.compareTo(binds) > 0).orElse(binds);
         return withAbstains(Optional.of(longest));
     }
 
-    /** The same without a promise to take no leader key for a while. */
+    /** The same without a failsafe acknowledgement. */
     public Pledge abstainingNoMore() {
         return withAbstains(Optional.empty());
     }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows reports in etcd, one at a time and always the newest: while one is on its way, only the last of the others waits. */
+/** Publishes reports in etcd, one at a time. While a write is under way, only the newest report waits. */
 final class Publisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
@@ -43,7 +43,7 @@ final class Publisher {
 
     private record Due(AgentReport report, Optional<LeaseHandle> leader, AgentConfig config) {}
 
-    /** @param leads who leads knows of its own succession, too */
+    /** @param leads whether it was read as primary, which adds its own promotion */
     private record HistoryOf(Timeline timeline, boolean leads) {}
 
     private final LeaderLease lease;
@@ -94,12 +94,12 @@ final class Publisher {
         }
     }
 
-    /** Patroni's history of the cluster, as far as this node knows it. */
+    /** The timeline history in Patroni's format, as far as this member knows it. */
     JsonNode history() {
         return history;
     }
 
-    /** When etcd last took something; 0 when it never did. */
+    /** When a write to etcd last succeeded; 0 if none has. */
     long etcdSeenEpochSeconds() {
         return seenEpochSeconds;
     }
@@ -112,7 +112,7 @@ final class Publisher {
         } finally {
             busy.set(false);
         }
-        // One may have come between the last look and the end of being busy.
+        // A report may have arrived between the last check and clearing the flag.
         if (waiting.get() != null) {
             drainUnlessBusy();
         }
@@ -159,7 +159,7 @@ final class Publisher {
                 PATIENCE);
     }
 
-    /** Looked for by the leader. */
+    /** The keys that another client has overwritten. Only the primary checks. */
     private List<RestRequest.Key> overwritten(Due due) {
         var leader = due.leader();
         if (!leader.equals(guarded)) {
@@ -178,7 +178,7 @@ final class Publisher {
         threads.execute(() -> orchestrator.ask(new RestRequest.Overwritten(key), Optional.empty()));
     }
 
-    /** Not before it is known who led after whom: what the last leader has written of that would be lost. */
+    /** Not before the previous primary's entries have been read, or they would be overwritten. */
     private boolean isToBeShown(Due due) {
         var server = due.report().postgres();
         return due.config().settings().inside().upstream().isPresent()
@@ -188,7 +188,7 @@ final class Publisher {
     }
 
     private void readHistory(Timeline timeline, Due due) {
-        // Until it accepts writes it goes on in the last one's timeline.
+        // Until the server accepts writes it is still on the previous primary's timeline.
         var leads = due.leader().isPresent() && due.report().postgres().isWritable();
         if (historyOf.filter(new HistoryOf(timeline, leads)::equals).isPresent()) {
             return;

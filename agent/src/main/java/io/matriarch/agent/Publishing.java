@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Makes a running server publish which WAL was given up for its timeline. A member of a standby cluster passes on what its upstream publishes.
+ * Makes a running server publish which WAL was discarded for its timeline. A member of a standby cluster passes on what
+ * its upstream publishes.
  *
  * @param done the last work that succeeded
  * @param notBeforeNanos after a failure
@@ -18,7 +19,7 @@ record Publishing(Optional<ServerWork> done, int failures, long notBeforeNanos) 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
     private static final int MOST_DOUBLINGS = 9;
 
-    /** For a server that is what it is assigned to be. */
+    /** For a server that has reached its assignment. */
     static void pursue(Turn turn) {
         turn.sideFeature("the record of discarded WAL", () -> publish(turn));
     }

@@ -14,13 +14,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Every rewind and clone goes through here: what it would discard is determined, compared with the decision on record, and persisted first. A
- * member whose WAL no decision has given up keeps its data, read-only and without an upstream.
+ * Every rewind and clone goes through here: what it would discard is determined, compared with the decision on record,
+ * and persisted first. A member with WAL that no decision covers keeps its data, read-only and without an upstream.
  *
  * @param discard of the attempt that is about to begin
  * @param recorded for that attempt or a failed one before it; a retry is not recorded again
  * @param quarantined whether a reinit has copied the WAL that it discards
- * @param unpublished how often the upstream has not said what it gave up
+ * @param unpublished how often the upstream had not published what it discarded
  */
 record Rebuilding(
         Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> recorded, boolean quarantined, int unpublished) {
@@ -108,7 +108,10 @@ record Rebuilding(
         return source(turn).map(upstream -> new ServerWork.AssessDiscard(upstream, grounds));
     }
 
-    /** The server that a rewind or clone is compared with. A cascading standby's own upstream may not have followed the leader yet. */
+    /**
+     * The server that a rewind or clone is compared with. A cascading standby's own upstream may not have followed the
+     * primary yet.
+     */
     static Optional<Upstream> source(Turn turn) {
         return turn.pledge.assignment().orElse(null) instanceof Assignment.Follow follow
                 ? Optional.of(AgentDecider.upstreamOf(follow.directly()))
@@ -128,7 +131,10 @@ record Rebuilding(
                                 0)));
     }
 
-    /** A rewind that has failed leaves a directory that looks like a primary's. Its commits are still those that were given up. */
+    /**
+     * A failed rewind leaves a directory that looks like a primary's. Its commits are still those that the decision has
+     * discarded.
+     */
     private static WalStorage.Discard.Known unlessBegun(Turn turn, WalStorage.Discard.Known discard) {
         var begun = turn.pledge.stored().rebuilds().reversed().stream()
                 .findFirst()
@@ -218,7 +224,7 @@ record Rebuilding(
     }
 
     /**
-     * Runs a member that keeps its data without an upstream, until a leader has all of its WAL.
+     * Runs a member that keeps its data without an upstream, until a primary has all of its WAL.
      *
      * @return false if it is free to follow {@code leader}
      */

@@ -41,8 +41,9 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Goes through a handover, a crash and a promotion in thought, with answers that are made up. What a JVM does for the first time takes it many
- * times as long as later, and the first time would be when nobody can write. The agent's core is a pure function, so nothing comes of it.
+ * Runs the rules through a switchover, a crash and a promotion with made-up answers. A JVM is many times slower on a
+ * first execution, which would otherwise come while no server accepts writes. The rules are pure, so this has no
+ * effect.
  */
 final class Rehearsal {
 
@@ -110,7 +111,7 @@ final class Rehearsal {
     }
 
     /**
-     * Takes a moment of a processor, in the calling thread.
+     * Runs briefly, in the calling thread.
      *
      * @param quorum whether in quorum mode
      * @return what would have been done to the server
@@ -291,7 +292,7 @@ final class Rehearsal {
         };
     }
 
-    /** By an etcd in which nothing is written, and that does everything. */
+    /** The result from an empty etcd in which every transaction succeeds. */
     private static <R> R result(LeaseStep<R> first) {
         var step = first;
         while (true) {

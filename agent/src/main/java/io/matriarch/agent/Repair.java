@@ -5,16 +5,15 @@ import io.matriarch.protocol.Withers;
 import java.util.Optional;
 
 /**
- * How far it has got on the way to what it shall be, and how often that has failed. Forgotten when another leader or epoch is
- * assigned.
+ * The progress towards the assignment, and its failures. It is reset when another upstream or epoch is assigned.
  *
- * @param fit whether the data directory fits below the leader, when that was checked
- * @param mustClone whether only a copy helps
+ * @param fit the result of the last comparison with the upstream's timeline
+ * @param mustClone whether only a clone helps
  * @param failures in a row
  * @param notBefore when the next try may be made
- * @param why the last failure, or why it is not known whether it fits
- * @param checkNotBefore when the fit of a standby that does not stream may be checked again
- * @param checks how often it was, since it last streamed
+ * @param why the last failure, or why the comparison was inconclusive
+ * @param checkNotBefore when a standby that does not stream may be compared again
+ * @param checks the comparisons since it last streamed
  * @param stall for how long it has made no progress
  * @param rewindFailed whether one of the failures is that of a rewind, after which it is cloned
  */
@@ -43,7 +42,7 @@ record Repair(
         return withFit(Optional.empty());
     }
 
-    /** Whether it fits could not be told, and is to be asked again then. */
+    /** The comparison was inconclusive, and is repeated at {@code next}. */
     Repair unanswered(String reason, long next) {
         return with().fit(Optional.empty())
                 .notBefore(next)

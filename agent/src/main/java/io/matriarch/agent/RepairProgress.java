@@ -16,18 +16,20 @@ final class RepairProgress {
     private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(5);
     private static final int MOST_DOUBLINGS = 9;
 
-    /** How soon a next leader is asked again that has not received yet what this standby has, or does not answer. */
+    /** The pause before a successor that is behind this standby, or unreachable, is asked again. */
     private static final Duration NOT_YET = Duration.ofMillis(50);
 
-    /** How soon one that leads is asked again when it does not answer. */
+    /** The pause before an unreachable primary is asked again. */
     private static final Duration UNANSWERED = Duration.ofMillis(250);
 
     static final Duration COUNT_AGAIN = Duration.ofSeconds(1);
 
-    /** A server that ran this long before it fell did not fall because of how it was started. */
+    /** A crash after this much uptime does not count as a failed start. */
     private static final Duration STABLE = Duration.ofSeconds(60);
 
-    /** A standby that has ended so often in a row is copied: once, for where that does not help another copy will not. */
+    /**
+     * A standby that has crashed so often in a row is cloned. Only once: if that does not help, another clone will not.
+     */
     private static final int HOPELESS = 4;
 
     /** About two minutes of attempts. */
@@ -259,7 +261,7 @@ final class RepairProgress {
                 && Shortages.of(turn.server.seen()).isEmpty();
     }
 
-    /** Whether it was a rewind to whom it is to follow now. */
+    /** Whether that rewind was to the current upstream. */
     private static boolean isStillFollowed(Turn turn, ServerWork rewind) {
         return AgentDecider.upstream(turn)
                 .filter(leader -> rewind.equals(new ServerWork.Rewind(leader)))

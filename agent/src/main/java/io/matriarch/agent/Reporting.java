@@ -19,40 +19,42 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Looking, remembering, telling: what is known goes to disk, to the orchestrators and to etcd. */
+/** Polls the server, saves the agent state file, and reports to the orchestrators and to etcd. */
 final class Reporting {
 
-    /** At a server that may write: of one that it did not start itself the agent sees only so that it is gone. */
+    /** For a server that may write. Only a poll notices the exit of one that this agent has not started. */
     private static final Duration LOOK = Duration.ofMillis(250);
 
-    /** At a standby that streams and is to do nothing else: as often as it is told of. */
+    /** For a streaming standby without tasks. */
     private static final Duration LOOK_AT_STANDBY = Duration.ofMillis(500);
 
     /**
-     * While it still streams from a leader that gives way: who takes over need not look first when it is told to, for it knows what it has.
-     * That leader ends some time before anybody is told.
+     * While the old primary is being demoted, so that the successor knows its position when it is told to promote. The
+     * old primary stops some time before that assignment.
      */
     private static final Duration LOOK_AT_HANDOVER = Duration.ofMillis(40);
 
     private static final Duration LOOK_IN_TRANSITION = Duration.ofMillis(20);
     private static final Duration LOOK_FOR_WAL = Duration.ofMillis(10);
 
-    /** What is done until a standby accepts writes says itself when it is done. Each look takes from the processors that clients wait for. */
+    /** A promotion reports its own end, and each poll takes processor time that waiting clients need. */
     private static final Duration LOOK_BEFORE_WRITES = Duration.ofMillis(100);
 
     private static final Duration LOOK_AT_STOPPED = Duration.ofSeconds(1);
-    /** A look that has not come back by then never will; its shell bounds it to far less. */
+    /** A poll that has not returned by then is taken as lost; its own timeout is far shorter. */
     private static final Duration LOOK_LIMIT = Duration.ofSeconds(5);
 
     private static final Duration TELL = Duration.ofMillis(500);
 
-    /** Of the silence after which an agent is given up: so often a standby says at least that there is nothing new. */
+    /**
+     * The least number of reports that a standby sends within the silence after which its agent counts as unreachable.
+     */
     private static final int TOLD_IN_SILENCE = 2;
 
     private static final Duration LEAST_PUBLISH = Duration.ofSeconds(1);
     private static final Duration MOST_PUBLISH = Duration.ofSeconds(3);
 
-    /** What is just being looked at is told so much later. */
+    /** How long a report waits for a poll that is under way. */
     private static final Duration LEEWAY = Duration.ofMillis(100);
 
     /** A query may hold up replay on purpose for half a minute (max_standby_streaming_delay). */
@@ -62,7 +64,7 @@ final class Reporting {
 
     private Reporting() {}
 
-    /** A2: what was promised goes to disk first. */
+    /** A2: writes the agent state file whenever its content has changed. */
     static void save(Turn turn) {
         PersistentState.copyLease(turn);
         var due = turn.watch.saving().isEmpty() && !turn.saved.equals(turn.pledge);
@@ -84,7 +86,7 @@ final class Reporting {
         });
     }
 
-    /** The step of an agent that was woken to look, and for nothing else. */
+    /** The step of an agent that was woken only to poll. */
     static Step look(AgentState state, long now) {
         var id = state.lastId() + 1;
         return new Step(
@@ -141,7 +143,7 @@ final class Reporting {
         }
     }
 
-    /** While there is no server, what the programs that work on its files start is none of ours. */
+    /** While the server is down, processes that belong to work on its files must not be mistaken for it. */
     private static boolean isObservable(Turn turn) {
         return switch (turn.server.presence()) {
             case UNSEEN -> false;
@@ -150,7 +152,7 @@ final class Reporting {
         };
     }
 
-    /** From the beginning of one look to that of the next. */
+    /** From the beginning of one poll to that of the next. */
     static Duration interval(Turn turn) {
         if (!turn.server.isUp() || turn.isFrozen()) {
             return LOOK_AT_STOPPED;
@@ -178,7 +180,7 @@ final class Reporting {
         return goal.isPresent() && goal.get() instanceof Assignment.Follow follow && !follow.leaderReady();
     }
 
-    /** Whether it is a standby that streams and is to do nothing else. */
+    /** Whether it is a streaming standby without tasks. */
     private static boolean streamsOnly(Turn turn) {
         var upstream = turn.server.seen().upstream();
         return turn.server.isUp()
@@ -206,7 +208,7 @@ final class Reporting {
         }
     }
 
-    /** Looks and reports go together, so that a report is no older than it has to be. Nobody wakes only to be early. */
+    /** A report follows a poll, so that it is as fresh as possible. The agent is not woken only to report early. */
     private static boolean isTimeToTell(Turn turn) {
         var told = turn.watch.toldNanos();
         var every = tellEveryNanos(turn);
@@ -215,16 +217,13 @@ final class Reporting {
                 : turn.isDueBeforeTheNextLook(told + every);
     }
 
-    /** In nanoseconds: asked in every step, and a {@code Duration} divides by way of decimal fractions of any length. */
+    /** In nanoseconds, because it runs in every step and {@code Duration} divides with {@code BigDecimal}. */
     private static long tellEveryNanos(Turn turn) {
         var often = TELL.toNanos();
         return streamsOnly(turn) ? Math.max(often, turn.timings().silence().toNanos() / TOLD_IN_SILENCE) : often;
     }
 
-    /**
-     * What is told is published too, when it is time for that. A key in etcd lives as long as the lease does, and has several
-     * chances within that.
-     */
+    /** A member's key in etcd lives as long as the lease, and is written several times within that. */
     private static boolean isTimeToPublish(Turn turn) {
         return turn.isDueBeforeTheNextLook(turn.watch.publishedNanos() + publishEvery(turn));
     }
@@ -281,7 +280,7 @@ final class Reporting {
         return turn.archive.job().map(ordered -> activity(ordered.job().word(), ordered.progress()));
     }
 
-    /** What its server suffers from. */
+    /** The most serious health condition of the server. */
     static Optional<Ailment> ailment(Turn turn) {
         var standsStill = turn.server.isUp()
                 && turn.server.seen().replayed().isPresent()
@@ -300,7 +299,10 @@ final class Reporting {
                 .or(() -> RpoGuard.ailment(turn));
     }
 
-    /** Whether it has not been heard by etcd for as long as a leader would have had to be. That of a standby cluster goes on without the key. */
+    /**
+     * Whether publishing to etcd has failed for longer than a lease lasts. A standby leader counts too, because it goes
+     * on without the key.
+     */
     private static boolean couldNotLead(Turn turn) {
         var unheard = turn.watch.unheard();
         return unheard.isPresent()
@@ -308,7 +310,10 @@ final class Reporting {
                 && turn.isDue(unheard.get() + turn.config.lease().ttl().toNanos());
     }
 
-    /** Told only with the position that goes with it: whatever was acknowledged before is in there. A primary's grows. */
+    /**
+     * Whether the server receives no more WAL in the saved epoch. Reported only together with its position, which then
+     * includes all that it has acknowledged. A primary's position still grows.
+     */
     private static boolean hasKeptPledge(Turn turn, PostgresReport postgres) {
         var isCutOff = turn.server.isUp() && turn.server.detached() && !turn.server.mayWrite();
         var takesNothing = turn.server.isDown() || isCutOff;
@@ -318,7 +323,7 @@ final class Reporting {
                 && postgres.position().isPresent();
     }
 
-    /** That something failed may be told before it is on disk, for it may be what the disk suffers from. */
+    /** A failure may be reported before it is on disk, because the disk may be its cause. */
     private static List<Outcome> outcomes(Turn turn) {
         var saved = turn.saved.outcomes();
         var all = turn.pledge.outcomes();
@@ -397,7 +402,7 @@ final class Reporting {
             return ServerState.REWINDING;
         }
         if (server.endWanted() && !server.endSought()) {
-            // Nobody shall draw conclusions before it is known how far it got.
+            // The orchestrator must not decide before the end of the WAL is known.
             return ServerState.STOPPING;
         }
         if (server.directory()

@@ -6,11 +6,11 @@ import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import java.util.Optional;
 
 /**
- * A leader that serves nobody is replaced by the orchestrator. If that cannot reach it, the leader key keeps all others from leading; so after
- * twice as long as the orchestrator would take, the agent makes room by itself: what is left of PostgreSQL is killed, the key is given back, and
- * for as long as a lease lasts it is not asked for again. If nobody leads by then, this one tries again.
+ * The orchestrator replaces a primary that is unavailable. If it cannot reach that agent, the leader key blocks every
+ * promotion. So after twice the time that the orchestrator would take, the agent demotes itself: it kills PostgreSQL,
+ * releases the key, and does not request it again for one TTL. If no other member is primary by then, it tries again.
  *
- * <p>Where standbys acknowledge writes (durability mode quorum) the key keeps nobody from leading, and nothing of this is done.
+ * <p>In quorum mode the key blocks no promotion, and none of this applies.
  */
 final class Resignation {
 
@@ -22,8 +22,9 @@ final class Resignation {
     }
 
     /**
-     * A server that answers while its commits hang waits for its disk. It may not end either, and then a whole lease has to run out: so it
-     * has only a little longer than the orchestrator gives it. That holds also once it was killed, and answers no more.
+     * A server that answers while its commits hang waits for its disk. A kill may hang too, and then the whole lease
+     * has to expire. So it gets only a little longer than the orchestrator gives it. That holds also after the kill,
+     * when it no longer answers.
      */
     private static long moment(Turn turn) {
         long moment = turn.server
@@ -56,7 +57,7 @@ final class Resignation {
                 && (StandbyLeading.isTo(turn) || (seen.isWritable() && !Singing.commitsHang(turn)));
     }
 
-    /** Whether it is to make room now. */
+    /** Whether the primary has to demote itself now. */
     static boolean isDue(Turn turn) {
         return turn.server
                 .resignsAt()
@@ -66,8 +67,8 @@ final class Resignation {
     }
 
     /**
-     * Nothing is being done that may end well: to recover much WAL takes long, and so does an orderly shutdown. A server that refuses its agent
-     * may serve others all the same; one that hangs leaves its agent's own commits without an answer.
+     * No work that may still succeed is under way; a long recovery or a clean shutdown is such work. A server that
+     * refuses its agent may still serve clients, so only unanswered heartbeat writes count.
      */
     private static boolean standsStill(Turn turn) {
         return turn.errands.isEmpty() && (turn.server.isUp() ? isHung(turn) : turn.duty.isIdle());

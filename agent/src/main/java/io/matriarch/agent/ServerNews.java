@@ -21,15 +21,17 @@ import java.util.stream.Stream;
 /** Keeps {@link ServerView} up to date with polls of the server and with the work that begins and ends on it. */
 final class ServerNews {
 
-    /** How long others may take after a change of leader, and after each other, until they stream from whom they shall. */
+    /**
+     * How long the set of streaming standbys has to stay unchanged, after a promotion or a change, to count as settled.
+     */
     private static final Duration GATHERING = Duration.ofSeconds(5);
 
-    /** How often the slots of a standby are looked through, though nobody was seen to leave. */
+    /** How often a standby's slots are checked even if no cascading standby was seen to leave. */
     private static final Duration SLOTS_SEEN_TO = Duration.ofMinutes(1);
 
     private ServerNews() {}
 
-    /** What the postmaster has left behind is ended at once; nobody has to look for that. */
+    /** The processes that the postmaster has left are killed without waiting for a poll. */
     static void exited(Turn turn) {
         var crashed = turn.server.isUp() && !turn.duty.isStarting() && !turn.duty.isStopping();
         turn.server = turn.server.with()
@@ -70,8 +72,7 @@ final class ServerNews {
             case UP -> observedUp(turn, report);
             case DOWN -> {
                 if (hasProcess(report)) {
-                    // Somebody else has started it. It may be a primary, so it is held to A1 until it is known not to
-                    // be.
+                    // It was started by hand. It may be a primary, so A1 applies until it is known to be a standby.
                     turn.server = ServerView.unseen(turn.now).with()
                 .trustFrom(turn.server.trustFrom())
                 .deadline(turn.server.deadline().withoutServer())
@@ -81,7 +82,7 @@ final class ServerNews {
                     changedOnDisk(turn);
                     RepairProgress.endBackoff(turn);
                 } else {
-                    // A disk that was full when it ended may have room again.
+                    // A disk that was full when the server stopped may have free space again.
                     turn.server = turn.server.withSeen(report.failure()
                             .filter(_ -> turn.server.crashed())
                             .map(turn.server.seen()::quoting)
@@ -107,7 +108,7 @@ final class ServerNews {
     }
 
     private static void observedUp(Turn turn, PostgresReport report) {
-        // A postmaster that has left processes behind is neither gone nor there.
+        // A postmaster that has left processes behind shows as UNKNOWN.
         var gone = isGone(report) || (turn.server.exitHeard() && report.state() == ServerState.UNKNOWN);
         // Without a role the report is of processes without a postmaster, which every start has for a moment.
         var launching = turn.duty.isStarting()
@@ -144,9 +145,9 @@ final class ServerNews {
     }
 
     /**
-     * Whoever streams from a standby no more leaves a slot there that would keep WAL for ever. One that did so for a moment only was
-     * perhaps never seen. For whom a primary keeps it depends on who streams from it only where some stream from others: once they have all
-     * found their places it looks again.
+     * A cascading standby that leaves would have its slot retain WAL for ever, and one that streamed only briefly may
+     * never have been seen. A primary's slots depend on its standbys only with cascading replication; it checks them
+     * again once the standbys have settled.
      */
     private static boolean areSlotsInDoubt(Turn turn, PostgresReport report) {
         var server = turn.server;
@@ -171,7 +172,7 @@ final class ServerNews {
                 .anyMatch(name -> StandbyName.isIn(turn.config.instance().cluster(), name));
     }
 
-    /** Whether somebody has come to stream from a primary, or left, on whom it depends for whom that keeps WAL. */
+    /** Whether a standby that decides which slots the primary needs has connected or left. */
     private static boolean isGathering(Turn turn, PostgresReport report) {
         return turn.server.mayWrite()
                 && WalKeeping.isDivided(turn.config.members())
@@ -179,7 +180,7 @@ final class ServerNews {
                         .equals(decisive(turn, turn.server.seen().standbys()));
     }
 
-    /** The names under which those stream on whom it depends for whom WAL is kept. */
+    /** The application names of the standbys that decide which slots the primary needs. */
     private static Set<String> decisive(Turn turn, List<StandbyLink> links) {
         return links.stream()
                 .map(StandbyLink::applicationName)
@@ -209,7 +210,7 @@ final class ServerNews {
                 .isPresent();
     }
 
-    /** Whether it is further than before, or has nothing to apply, or is no standby whose progress is known. */
+    /** Whether replay has advanced or has nothing to do, or the server is not a standby with a known position. */
     private static boolean applies(PostgresReport before, PostgresReport report) {
         var replayed = report.replayed();
         return replayed.isEmpty()
@@ -407,7 +408,7 @@ final class ServerNews {
             }
             case ServerWork.Follow(var leader) -> {
                 follows(turn, leader);
-                // Once it streams there is no hurry any more, and its configuration says so.
+                // Once it streams, its configuration returns to the settings for normal operation.
                 turn.server = turn.server.withConverged(false);
             }
             case ServerWork.Detach _ ->
@@ -457,7 +458,7 @@ final class ServerNews {
                 .build();
     }
 
-    /** Whatever was known of the disk is not true any more. */
+    /** The data directory has changed, so what was known of it is outdated. */
     private static void changedOnDisk(Turn turn) {
         turn.server = turn.server.with()
                 .directory(Optional.empty())
@@ -489,7 +490,7 @@ final class ServerNews {
 
     static void failed(Turn turn, ServerWork work, String reason) {
         switch (work) {
-            // What could not be stopped, or perhaps has started, is killed.
+            // A server that could not be stopped, or may have started, is killed.
             case ServerWork.Stop _ -> turn.server = turn.server.withDoomed(turn.server.presence() == Presence.UP);
             case ServerWork.StartPrimary _, ServerWork.StartStandby _, ServerWork.StartAlone _ ->
                 turn.server = turn.server.withDoomed(true);
@@ -500,16 +501,16 @@ final class ServerNews {
                     ServerWork.TakeRestored _ -> changedOnDisk(turn);
             case ServerWork.Converge _ -> {
                 if (!turn.server.mayWrite()) {
-                    // Without slots others come to it later, should it lead: no reason to hold anything else up.
+                    // Missing slots only delay other members after a promotion, which is no reason to block other work.
                     converged(turn);
                 }
             }
-            // It may take effect yet: then it streams no more from whom it did.
+            // The change may still take effect, so the upstream is unknown.
             case ServerWork.Follow _, ServerWork.Detach _ ->
                 turn.server = turn.server.withFollowing(Optional.empty());
             // It may take effect yet.
             case ServerWork.Promote _ -> turn.server = turn.server.withConverged(false);
-            // These cannot be decided otherwise; the next look says more.
+            // After these failures the agent assumes the worst, until the next poll.
             case ServerWork.Adopt _ -> adopted(turn, true);
             case ServerWork.Inspect _ -> inspected(turn, new DataDirectory.Unusable(reason));
             case ServerWork.FindEndOfWal _ -> turn.server = turn.server.withEndSought(true);

@@ -15,32 +15,33 @@ import java.util.function.Consumer;
 /**
  * What is known of the server.
  *
- * @param directory what lies on disk, when that has been looked at since it last changed
- * @param seen the last observation
+ * @param directory the data directory, if it has been inspected since it last changed
+ * @param seen the result of the last poll
  * @param mayWrite whether it may accept writes, now or as soon as what was begun succeeds; false only on proof
- * @param doomed whether it has to be killed before anything else: it ended by itself and may have left processes, or it could
+ * @param doomed whether it has to be killed before anything else: it has crashed and may have left processes, or could
  *     not be stopped
- * @param crashed whether it last ended by itself
+ * @param crashed whether it last exited unexpectedly
  * @param crashCause why, if that is known
- * @param exitHeard whether a postmaster was said to have ended, since the last look
+ * @param exitHeard whether a postmaster's exit was reported since the last poll
  * @param endWanted whether it last ran as primary: then the end of its WAL decides what happens next
- * @param endSought whether that was looked for since it stopped
- * @param following from where a running standby was told to stream
- * @param restoring whether it was told to fetch WAL from the archive
- * @param streamedIn the epoch of the leader from which it was last seen streaming, where that one counts acknowledgements
- * @param detached whether it is certain that a running standby receives from nobody
- * @param leftover whether a data directory that a clone replaced may still lie beside
+ * @param endSought whether that end has been searched for since it stopped
+ * @param following the upstream that a running standby is configured with
+ * @param restoring whether it is configured to fetch WAL from the archive
+ * @param streamedIn the epoch of the primary that it was last seen streaming from, in quorum mode
+ * @param detached whether a running standby is known to have no upstream
+ * @param leftover whether a data directory that a clone replaced may still exist
  * @param converged whether it has its slots, and a primary its roles and databases
- * @param convergedNanos when that was last seen to
- * @param gatheredNanos when it came to lead, or somebody last came to stream from it or left on whom it depends for whom it keeps WAL
- * @param affirmed whether etcd was told since it went down that this instance leads on, or did not answer
- * @param bidden whether the orchestrator has decided something else since it went down: that is its word on what follows a crash
+ * @param convergedNanos when those were last applied
+ * @param gatheredNanos when it was promoted, or the standbys that decide about its slots last changed
+ * @param affirmed whether, since it stopped, etcd has recorded that this primary goes on, or has not answered for a
+ *     requested restart
+ * @param bidden whether a new assignment has come since it stopped, which is the orchestrator's decision after a crash
  * @param assignment whether the assignment is known to be current
- * @param resignsAt when a leader that serves nobody is to make room ({@link Resignation})
+ * @param resignsAt when an unavailable primary demotes itself ({@link Resignation})
  * @param sinceNanos when it came up, or went down
  * @param appliedNanos when a standby was last seen to apply WAL, or to have none to apply
- * @param blockCheckedNanos when the leader was last asked whether its commits wait for a blocked replay here
- * @param trustFrom observations with a lower id were ordered before the last thing that was done to the server
+ * @param blockCheckedNanos when the primary was last asked whether its commits wait for a blocked replay here
+ * @param trustFrom polls with a lower id began before the last change of the server, and are ignored
  * @param storage what checks of its WAL have found
  * @param deadline whether it has a write deadline, and whether that has frozen it
  */
@@ -79,7 +80,7 @@ record ServerView(
 
     /** Whether there are processes. */
     enum Presence {
-        /** Nobody has looked. */
+        /** Not checked yet. */
         UNSEEN,
         /** None is left. */
         DOWN,
@@ -128,7 +129,7 @@ record ServerView(
         return presence == Presence.DOWN;
     }
 
-    /** The whole data directory that was found, if one was. */
+    /** The data directory, if it is complete. */
     Optional<DataDirectory.Present> data() {
         return directory.flatMap(
                 found -> found instanceof DataDirectory.Present whole ? Optional.of(whole) : Optional.empty());

@@ -40,10 +40,13 @@ public sealed interface ServerWork {
 
     record Detach() implements ServerWork {}
 
-    /** Tell the server, or what will be started, whose acknowledgements count. */
+    /** Sets {@code synchronous_standby_names}, in a running server or for the next start. */
     record Count(Epoch epoch, StandbySet standbys, boolean first) implements ServerWork {}
 
-    /** @param successor who leads as soon as this server has ended; clients wait for that, so nothing else is waited for */
+    /**
+     * @param successor the member that is promoted once this server has stopped; clients wait for that, so the stop
+     *     waits for nothing else
+     */
     record Stop(Duration patience, Optional<InstanceId> successor) implements ServerWork {
 
         public Stop(Duration patience) {
@@ -51,7 +54,7 @@ public sealed interface ServerWork {
         }
     }
 
-    /** Copy {@code source}, which is the leader or a standby of it. */
+    /** Clones {@code source}, which is the primary or one of its standbys. */
     record Clone(Upstream source, Upstream leader) implements ServerWork {
 
         public Clone(Upstream leader) {
@@ -67,7 +70,10 @@ public sealed interface ServerWork {
 
     record Converge() implements ServerWork {}
 
-    /** @param endsFile whether a cluster with an archive begins another WAL file, so that all until now is archived by who wrote it */
+    /**
+     * @param endsFile whether a cluster with an archive also switches the WAL segment, so that this primary archives
+     *     all that it wrote
+     */
     record Checkpoint(boolean endsFile) implements ServerWork {
 
         public Checkpoint() {
@@ -75,7 +81,7 @@ public sealed interface ServerWork {
         }
     }
 
-    /** Put what this restore has made in the place of the data directory. */
+    /** Replaces the data directory with the one that this restore has made. */
     record TakeRestored(OperationId restore) implements ServerWork {}
 
     record DiscardReplaced() implements ServerWork {}
@@ -102,7 +108,7 @@ public sealed interface ServerWork {
 
     record RelayGivenUp(Timeline timeline, Upstream source) implements OnStorage {}
 
-    /** Whether it brings up a server that accepts writes: only under authority (A1). */
+    /** Whether it brings up a server that accepts writes, which needs a write deadline (A1). */
     default boolean givesWrites() {
         return this instanceof StartPrimary || this instanceof Promote;
     }
@@ -112,7 +118,9 @@ public sealed interface ServerWork {
         return this instanceof StartPrimary || this instanceof StartStandby || this instanceof StartAlone;
     }
 
-    /** Whether a standby may stream from another afterwards, and what it was told of acknowledgements is overwritten. */
+    /**
+     * Whether a standby may have another upstream afterwards, which also overwrites {@code synchronous_standby_names}.
+     */
     default boolean leadsElsewhere() {
         return this instanceof StartStandby
                 || this instanceof Follow

@@ -6,7 +6,7 @@ import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import java.util.function.Consumer;
 
-/** Turns works into calls of the server. */
+/** Turns a {@link ServerWork} into a call of the server. */
 final class ServerWorker {
 
     private final PostgresServer server;
@@ -15,7 +15,7 @@ final class ServerWorker {
         this.server = server;
     }
 
-    /** Does it, in the calling thread. */
+    /** Blocks until the work has ended. */
     WorkResult perform(ServerWork work, Consumer<Progress> progress) {
         return switch (work) {
             case ServerWork.Adopt() -> new WorkResult.Adopted(server.adopt(), server.isAsync());

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** What a server that runs is about to run out of, or has: known before a commit fails for it. */
+/** Finds the resources that a server is short of, before a commit fails for lack of them. */
 final class Shortages {
 
     private static final Duration FAR_BEHIND = Duration.ofMinutes(10);
 
     private Shortages() {}
 
-    /** The worst of them. */
+    /** The most serious shortage. */
     static Optional<Ailment> of(PostgresReport server) {
         var supplies = server.supplies();
         if (isBelow(supplies.walDisk(), DiskLimits::switchOver)
@@ -41,7 +41,7 @@ final class Shortages {
         return isFarBehind(supplies) ? Optional.of(Ailment.FAR_BEHIND) : Optional.empty();
     }
 
-    /** Whether it leaves no room for the next write. */
+    /** Whether it leaves no disk space for the next write. */
     static boolean stopsWrites(Ailment shortage) {
         return shortage == Ailment.WAL_DISK_FULL || shortage == Ailment.DATA_DISK_FULL;
     }

@@ -14,13 +14,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Sends canaries and draws conclusions (ADR 11, L7). In quorum mode one that standbys have acknowledged renews authority as a
- * keepalive of the lease does, so that etcd's absence does not stop a healthy primary. In either mode one that does not come back
- * shows that commits hang, though the server may answer every other question.
+ * Sends the primary's heartbeat writes and evaluates them (ADR 11, L7). In quorum mode a write that standbys have
+ * acknowledged extends the write deadline as a lease renewal does, so a healthy primary does not need etcd. In both
+ * modes a write that does not return shows that commits hang, although the server may answer other queries.
  */
 final class Singing {
 
-    /** A counted one that takes this long waits for standbys, or for the disk: a plain one finds out. */
+    /** A synchronous write that takes this long waits for standbys or for the disk; a local write shows which. */
     private static final Duration DOUBT = Duration.ofMillis(500);
 
     /** An agent that is woken this much later than it asked was itself paused. */
@@ -28,7 +28,7 @@ final class Singing {
 
     private Singing() {}
 
-    /** What did not come back while the agent itself was paused says nothing about the server. */
+    /** The time for which the agent itself was paused does not count as the server's silence. */
     static void discardPause(Turn turn, long lateNanos) {
         if (lateNanos > PAUSED.toNanos()) {
             WriteDeadline.agentWoke(turn);
@@ -102,8 +102,8 @@ final class Singing {
     }
 
     /**
-     * By whom PostgreSQL counts, when all who may count are known and none of the sets in force is that of nobody: who leads next has
-     * to take standbys of each of them away first.
+     * The set that PostgreSQL waits for, if all sets in force are known and none is empty. A successor then has to
+     * detach standbys of each of them first.
      */
     private static Optional<Count> count(Turn turn, Lead goal) {
         return turn.acknowledging
@@ -119,19 +119,19 @@ final class Singing {
                         .map(waiver -> new Count(waiver.epoch(), waiver.standbys())));
     }
 
-    /** Whether a commit shows that nobody else leads. */
+    /** Whether a commit proves that there is no other primary. */
     static boolean isVouchedForByStandbys(Turn turn, Lead goal) {
         return count(turn, goal).isPresent() && !turn.server.deadline().isFrozen();
     }
 
     static void sung(Turn turn, Input.Sung sung) {
-        // Who says no does not hang.
+        // A server that returns an error does not hang.
         var answered = !(sung.outcome() instanceof Outcome.TimedOut);
         var canary = turn.canary;
         if (canary.plain().has(sung.id())) {
             turn.canary = canary.withPlain(canary.plain().landed(answered));
             if (sung.outcome() instanceof Outcome.Done && waitsForNoStandby(turn)) {
-                // No counted one follows that would end the wait for the last standby.
+                // No synchronous write follows that would end the wait for the last standby.
                 turn.canary = turn.canary
                         .withCounted(canary.counted().landed(true))
                         .withAcknowledgedIn(turn.pledge.accepted());
@@ -175,7 +175,7 @@ final class Singing {
                 .isPresent();
     }
 
-    /** What the canaries say of a server that answers. */
+    /** What the heartbeat writes show of a writable server. */
     static Optional<Ailment> ailment(Turn turn) {
         if (!turn.server.seen().isWritable()) {
             return Optional.empty();
@@ -193,7 +193,7 @@ final class Singing {
         return commitsHangFor(turn, turn.timings().tolerance());
     }
 
-    /** The same for a moment: enough not to wait for a server that another is about to replace. */
+    /** The same for a shorter time, which is enough not to wait for a server that is about to be replaced. */
     static boolean commitsAreLate(Turn turn) {
         return commitsHangFor(turn, turn.timings().silence());
     }

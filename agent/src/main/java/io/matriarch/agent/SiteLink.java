@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  *
  * @param hosts by address
  * @param primary the last answer of the server to stream from; it stays while that site has no primary
- * @param clientTarget whose pooler gets this site's clients. Unlike {@code primary} it stays while that server restarts in a switch,
- *     because each redirection of a pooler can fail queries.
+ * @param clientTarget the server whose pooler gets this site's clients. Unlike {@code primary} it stays while that
+ *     server restarts in a switch, because each redirection of a pooler can fail queries.
  * @param writable the newest record with which that site was seen to be writable
  */
 record SiteLink(
@@ -133,7 +133,7 @@ record SiteLink(
                 .or(() -> turn.server.data().map(DataDirectory.Present::system));
     }
 
-    /** A leader passes its clients on until it is promoted. */
+    /** A standby leader passes its clients on until it is promoted. */
     private static boolean isWritableSite(Turn turn) {
         return turn.isToLead()
                 ? turn.server.seen().isWritable()
@@ -181,7 +181,7 @@ record SiteLink(
         return hosts.values().stream().flatMap(host -> host.server.stream());
     }
 
-    /** Whether every host of the other site has answered, or has had its chance. */
+    /** Whether every host of the other site has answered, or has failed all its attempts. */
     boolean isKnown(AgentConfig config) {
         return SitePair.of(config.settings()).stream()
                 .flatMap(pair -> pair.hosts().stream())
@@ -208,7 +208,10 @@ record SiteLink(
                 && theirs.get().supersedes(record(turn.pledge, turn.config).generation());
     }
 
-    /** A site that returns gets a new epoch while its servers are down. If its leader stays away, only a running standby can take over. */
+    /**
+     * A site that returns gets a new epoch while its servers are down. If its standby leader stays away, only a running
+     * standby can take over.
+     */
     static boolean startsWithoutLeader(Turn turn) {
         var settings = turn.config.settings();
         return SitePair.isIn(settings) && settings.inside().upstream().isPresent() && turn.mayTry();

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * For how long a standby has made no progress towards streaming although its leader answers, and what was done about it. Time counts from
- * one comparison with the leader to another, so a deadline passes only on fresh evidence.
+ * For how long a standby has made no progress towards streaming although its upstream answers, and what was tried. Time
+ * counts from one comparison with the upstream to another, so a deadline passes only on fresh evidence.
  *
  * @param lastedNanos from the first comparison without progress to the latest
  * @param sinceNanos when the first was; empty when the latest saw progress
@@ -32,7 +32,7 @@ record Stall(
     private static final int RESTARTS_BEFORE_CLONE = 4;
     private static final int REWINDS_BEFORE_CLONE = 2;
 
-    /** After a comparison with the leader. */
+    /** After a comparison with the upstream. */
     Stall after(Fit fit, PostgresReport seen, long now) {
         if (!isStalled(fit, seen)) {
             return new Stall(0, Optional.empty(), seen.replayed(), restarts, rewinds, cloned);

@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The way to lead a standby cluster: hold the leader key, by which everybody knows whom to follow, and be a standby of the server outside.
- * There is no way from here to a server that accepts writes; that takes another assignment, of a later epoch.
+ * Makes the server the standby leader: it holds the leader key, so that the other members follow it, and streams from
+ * the external primary. It never accepts writes; that takes another assignment, of a later epoch.
  */
 final class StandbyLeading {
 
-    /** What a server outside is called, which has no name here. No instance can have it. */
+    /** The name of the external primary in messages. No instance can have it. */
     private static final String NAME = "upstream";
 
     private static final int QUICK_CHECKS = 10;
@@ -31,7 +31,7 @@ final class StandbyLeading {
         return new Upstream(NAME, outside.address(), outside.port());
     }
 
-    /** Whether it is to lead a standby cluster. */
+    /** Whether this instance is assigned as standby leader. */
     static boolean isTo(Turn turn) {
         return turn.pledge
                 .assignment()
@@ -78,7 +78,7 @@ final class StandbyLeading {
         }
     }
 
-    /** The configuration may bring a {@code site rejoin} before the assignment says what that has given up. */
+    /** The configuration may bring a {@code site rejoin} before the assignment says which WAL that has discarded. */
     static boolean keepsWal(Turn turn, Lead goal) {
         return SiteLink.record(turn.pledge, turn.config).role().keepsWal()
                 || goal.site().filter(site -> site.role().keepsWal()).isPresent();
@@ -101,7 +101,10 @@ final class StandbyLeading {
         }
     }
 
-    /** It may have the only copy of some commits, so it streams if it simply can, and is otherwise left as it is. */
+    /**
+     * The server may have the only copy of some commits, so it streams if it needs no repair, and is otherwise left as
+     * it is.
+     */
     private static void followWithoutLoss(Turn turn, Upstream upstream) {
         var fit = turn.repair.fit().orElseGet(Fit.Untold::new);
         var follows = turn.server.following().equals(Optional.of(upstream));
@@ -123,7 +126,7 @@ final class StandbyLeading {
         }
     }
 
-    /** Whoever follows a server gives up what that one does not have: not what a cluster had before it was declared otherwise. */
+    /** Following the upstream would discard the data that this cluster had before it was declared a standby cluster. */
     private static boolean hasDataOfItsOwn(Turn turn) {
         return turn.server
                 .data()

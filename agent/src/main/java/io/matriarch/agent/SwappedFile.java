@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * A small file that can be replaced also on a disk that has no room left. The next text goes over a spare file, whose room was taken
- * before, and that one takes the place of the old file, which is the next spare. The text is followed by blanks.
+ * A small file that can be replaced also on a full disk. The next text overwrites a spare file whose space is already
+ * allocated. The two files then swap names, so the old one is the next spare. The text is padded with blanks.
  */
 final class SwappedFile {
 
-    /** What is kept for a text, in bytes, and in which steps it grows. */
+    /** The space for a text grows in steps of so many bytes. */
     private static final int ROOM = 16 << 10;
 
     private final Path file;
@@ -34,7 +34,7 @@ final class SwappedFile {
         this.permissions = permissions;
     }
 
-    /** The new text is on the disk before it takes the old one's place; that this has happened is for the caller to bring there. */
+    /** The new text is synced before it replaces the old one. The caller has to sync the directory. */
     void replace(String text) throws IOException {
         findSpare();
         write(spare, text);
@@ -47,7 +47,7 @@ final class SwappedFile {
         Files.move(former, spare, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** Whoever ended between the last steps has left the former file, and perhaps no spare one. */
+    /** An agent that died between the last steps has left the former file, and perhaps no spare. */
     private void findSpare() throws IOException {
         if (!Files.exists(former)) {
             return;

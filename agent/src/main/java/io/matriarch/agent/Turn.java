@@ -28,7 +28,7 @@ final class Turn {
     /** If nothing else is due. */
     private static final Duration LONGEST_SLEEP = Duration.ofSeconds(1);
 
-    /** One look may take so much longer than the one before. */
+    /** How much longer than the previous poll the next one may take. */
     private static final Duration A_LITTLE_LATE = Duration.ofMillis(10);
 
     final long now;
@@ -133,9 +133,8 @@ final class Turn {
         if (orderIsDue || !moved.equals(deadline) || (moved.isPresent() && freezeNanos != toldFreezeNanos)) {
             actFirst(new Action.MoveDeadline(moved, freezeNanos));
         }
-        // The first deadline of a server that was found running counts before the deadman has heard of it, and is not
-        // moved
-        // further; what gives writes is not begun before.
+        // The first deadline of a server that was found running counts before the watchdog has acknowledged it, and is
+        // not extended until then. Work that enables writes waits for the acknowledgement.
         var watched = moved.flatMap(first -> server.mayWrite() ? Optional.of(guarded.orElse(first)) : guarded);
         var next = new AgentState(
                 config,
@@ -165,7 +164,7 @@ final class Turn {
         return new Step(next, actions, wakeAt);
     }
 
-    /** The deadman has heard. What it says late, of an earlier deadline, changes nothing. */
+    /** The watchdog has acknowledged that deadline. A late acknowledgement of an earlier one changes nothing. */
     void acknowledged(long until) {
         guarded = guarded.isPresent()
                 ? guarded.map(before -> until - before > 0 ? until : before)
@@ -175,7 +174,7 @@ final class Turn {
         }
     }
 
-    /** The watchdog is told to rest only when the next agent would know why. */
+    /** The watchdog is disarmed only once the waiver is on disk, where the next agent finds it. */
     private boolean isWaived() {
         return pledge.waiver().isPresent() && saved.waiver().isPresent();
     }
@@ -208,8 +207,8 @@ final class Turn {
     }
 
     /**
-     * Whether the deadman guards what is about to give writes. If it does not, it is told to, and the agent is woken by its answer:
-     * a work that waited for that could begin in an epoch that is over.
+     * Whether the watchdog is armed for work that enables writes. If not, it is armed now and its answer wakes the
+     * agent. Work that itself waited for the watchdog could begin in an epoch that is over.
      */
     boolean isGuarded() {
         if (wrote && !server.mayWrite()) {
@@ -222,7 +221,7 @@ final class Turn {
         return guarded.isPresent();
     }
 
-    /** What was said of a server that ended in this very step has nothing to do with the next. */
+    /** The deadline of a server that stopped in this step does not apply to the next one. */
     private void endVigil() {
         if (deadline.isPresent()) {
             actFirst(new Action.MoveDeadline(Optional.empty()));
@@ -232,15 +231,15 @@ final class Turn {
     }
 
     /**
-     * The last moment at which a writable server may still run: authority, and no longer than the deadman goes along. So nobody
-     * writes whom only the agent watches over.
+     * The write deadline, but no later than the watchdog has acknowledged. So no server accepts writes while only the
+     * agent could fence it.
      */
     long deadlineNanos() {
         var authority = authorityNanos();
         return guarded.filter(until -> until - authority < 0).orElse(authority);
     }
 
-    /** The last moment at which a writable server may still run, by the lease or because others vouch for it. */
+    /** The last moment at which a writable server may run, by the lease or by an extension. */
     private long authorityNanos() {
         var lease = holding.deadlineNanos();
         return vouchedUntil().filter(until -> until - lease > 0).orElse(lease);
@@ -250,12 +249,12 @@ final class Turn {
         return isToLead() ? canary.vouchesUntil(pledge.accepted()) : Optional.empty();
     }
 
-    /** Whether others vouch for it: its standbys, or all members. */
+    /** Whether synchronous standbys, or the failsafe acknowledgements of all members, extend the write deadline. */
     boolean isVouchedFor() {
         return vouchedUntil().filter(until -> now - until < 0).isPresent();
     }
 
-    /** Whether its lease lasts as long as what others have said. */
+    /** Whether the lease lasts at least as long as the extension. */
     boolean isLeasedForAsLong() {
         return holding.isValidAt(now)
                 && canary.vouchesUntil(pledge.accepted())
@@ -268,12 +267,12 @@ final class Turn {
         return holding.isFor(epoch, now) || (epoch.equals(pledge.accepted()) && isVouchedFor());
     }
 
-    /** Whether its server accepts writes although its lease has run out, as far as etcd could be asked. */
+    /** Whether the server accepts writes under an extension, although its lease could not be renewed. */
     boolean isWithoutLease() {
         return server.seen().isWritable() && !holding.isValidAt(now) && isVouchedFor();
     }
 
-    /** Whether it has had the leader key of its epoch, and has not heard that it is another's. */
+    /** Whether it has held the leader key of its epoch, and is not known to have lost it. */
     boolean hasLed() {
         return isVouchedFor()
                 || holding.handle()
@@ -281,14 +280,14 @@ final class Turn {
                         .isPresent();
     }
 
-    /** For which epoch, and until when at the most, it may accept writes. */
+    /** The epoch for which it has the lease or an extension. */
     Optional<Epoch> authorityFor() {
         return holding.handle()
                 .map(LeaseHandle::epoch)
                 .or(() -> isVouchedFor() ? Optional.of(pledge.accepted()) : Optional.empty());
     }
 
-    /** What is left of its lease; without one, of what others have vouched for. The end of either is reported at once. */
+    /** What is left of the lease, or else of the extension. The agent is woken when that ends, to report it at once. */
     Duration authorityLeft() {
         var lease = holding.isValidAt(now) ? holding.untilNanos() - now : 0;
         var vouched = vouchedUntil().map(until -> until - now).orElse(0L);
@@ -333,12 +332,12 @@ final class Turn {
         wakeAt = earlier(moment, wakeAt);
     }
 
-    /** Until it has ended no other is due. */
+    /** No other poll is due until this one has ended. */
     void lookBegins() {
         wakeAt = quietUntil;
     }
 
-    /** As {@link #isDue}, for the next look: when that is all there is to do, nothing else is gone through. */
+    /** As {@link #isDue}, for the next poll. A step in which only a poll is due skips the other rules. */
     boolean isLookDue(long moment) {
         if (hasCome(moment)) {
             return true;
@@ -348,8 +347,8 @@ final class Turn {
     }
 
     /**
-     * As {@link #isDue}, for what is done over and over: in the same step as a look's result, if the next look would be too late, so that
-     * nobody is woken for it alone.
+     * As {@link #isDue}, for periodic work. That is done in the step of a poll's result if the next poll would be too
+     * late, which saves a wakeup.
      */
     boolean isDueBeforeTheNextLook(long moment) {
         var latest = moment + A_LITTLE_LATE.toNanos();
@@ -360,19 +359,19 @@ final class Turn {
         return one - other < 0 ? one : other;
     }
 
-    /** The moment so long from now. */
+    /** The moment {@code delay} from now. */
     long in(Duration delay) {
         return now + delay.toNanos();
     }
 
-    /** A number that nobody has seen before. */
+    /** The next random number. */
     long chance() {
         var random = new SplittableRandom(seed);
         seed = random.nextLong();
         return random.nextLong();
     }
 
-    /** Whether the last failure is long enough ago; what it was is the obstacle. */
+    /** Whether the backoff has passed; if not, the last failure becomes the obstacle. */
     boolean mayTry() {
         if (isDue(repair.notBefore())) {
             return true;
@@ -410,7 +409,7 @@ final class Turn {
         actions.add(new Action.Send(channel, message));
     }
 
-    /** A2: whether nothing of the current epoch waits for the disk. */
+    /** A2: whether the current epoch is on disk. */
     boolean isPledged() {
         return saved.accepted().equals(pledge.accepted());
     }
@@ -419,7 +418,7 @@ final class Turn {
         return pledge.isToLead();
     }
 
-    /** Begins a work; no other may be under way. */
+    /** Begins a work. */
     void serve(ServerWork work) {
         var mayBegin = work instanceof ServerWork.Count ? duty.mayCount() : duty.isIdle();
         if (!mayBegin || (work.runsBeside() && duty.side().isPresent())) {
@@ -468,14 +467,15 @@ final class Turn {
         actFirst(new Action.Kill(id));
     }
 
-    /** A server that hangs cannot ship what is left of its WAL: it is not waited for as long as one that can. */
+    /** A server that hangs cannot send the rest of its WAL, so it gets a shorter timeout. */
     ServerWork stop() {
         return new ServerWork.Stop(patienceWithServer());
     }
 
     /**
-     * The same where another is about to lead. What is not archived yet is when this one follows. A successor that is there needs little more, so
-     * whatever takes longer than a moment then hangs, and clients wait for it.
+     * The stop of a primary that another member replaces. WAL that is not archived yet is archived once this one
+     * follows. In a switchover the successor needs little more WAL, so a stop that takes long hangs, and clients wait
+     * for it.
      */
     ServerWork giveWay() {
         var successor = pledge.assignment()
@@ -491,7 +491,7 @@ final class Turn {
         return serverHangs() ? timings().silence() : timings().demotion();
     }
 
-    /** Whether it answers no question, or commits nothing. */
+    /** Whether the server answers no poll, or commits nothing. */
     boolean serverHangs() {
         return server.seen().state() == ServerState.UNKNOWN || Singing.commitsAreLate(this);
     }

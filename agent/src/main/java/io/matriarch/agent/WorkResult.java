@@ -7,10 +7,10 @@ import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.protocol.id.Lsn;
 import java.util.Optional;
 
-/** What came of a {@link ServerWork} or of a kill. */
+/** The result of a {@link ServerWork} or of a kill. */
 public sealed interface WorkResult {
 
-    /** Of everything that is done or not. */
+    /** Of any work that has only an outcome. */
     record Plain(Outcome outcome) implements WorkResult {}
 
     /**
