@@ -21,8 +21,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Freezes, thaws and kills the server by the {@link WatchdogRule}. It ends by itself when there is nothing
- * to guard and nobody is connected, so that no host keeps one without a reason.
+ * Freezes, thaws and kills the server by the {@link WatchdogRule}. It exits when it has nothing to guard and no agent
+ * is connected, so that no host keeps a useless one.
  */
 final class Deadman {
 
@@ -33,7 +33,7 @@ final class Deadman {
 
     private static final Duration BETWEEN_KILLS = Duration.ofMillis(2);
 
-    /** Whoever outlives SIGKILL for so long waits for a disk: a processor that looks all the time would not help it. */
+    /** A process that outlives SIGKILL for so long waits for a disk, and further busy polling would not help. */
     private static final Duration KILL_PATIENCE = Duration.ofSeconds(2);
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
@@ -53,7 +53,7 @@ final class Deadman {
     /** The last SIGSTOP of an early freeze. No server is killed if that is late, so it may arrive after the SIGCONT. */
     private Future<?> earlyStop = CompletableFuture.completedFuture(0);
 
-    /** How often it was said that there is nothing to guard. */
+    /** How often the watchdog was disarmed. */
     private volatile long rests;
 
     /** How many scans in a row have found every process stopped. The first can miss a child that was just forked. */
@@ -67,7 +67,7 @@ final class Deadman {
 
     /**
      * @param data the data directory, whether or not there is one yet
-     * @param vigil what to do until an agent says otherwise
+     * @param vigil what to enforce until an agent sends an order
      */
     Deadman(Path data, Vigil vigil, Ticker ticker) {
         this.data = data;
@@ -106,7 +106,7 @@ final class Deadman {
                 LockSupport.unpark(finder);
             }
         } catch (IOException gone) {
-            // As if it had hung up.
+            // The same as a disconnect.
         } finally {
             hungUp();
         }
@@ -122,7 +122,7 @@ final class Deadman {
         LockSupport.unpark(watcher);
     }
 
-    /** Once a later agent has spoken, the one before is dead, and what it has left in its socket is old. */
+    /** Once a later agent has sent an order, the earlier one is dead, and what is left in its socket is outdated. */
     private synchronized boolean obey(long call, Wire.Order order) {
         if (call < obeyed) {
             return false;
@@ -141,21 +141,21 @@ final class Deadman {
     }
 
     /**
-     * Processes name the directory in which they are without any link in its path, so it has to be known before the moment when
-     * the disk does not say it any more; and again after each order, for at the first there may be no directory yet.
+     * /proc shows a process's working directory without symbolic links, so the real path has to be known before the
+     * disk stalls. It is resolved again after each order, because the directory may not exist at first.
      */
     private void findHome() {
         while (true) {
             try {
                 home = data.toRealPath();
             } catch (IOException absent) {
-                // It stays what it was.
+                // The last known path stays.
             }
             LockSupport.park();
         }
     }
 
-    /** Watches, in the calling thread, for as long as there is anything to watch. */
+    /** Runs in the calling thread until the watchdog is no longer needed. */
     void watch() {
         while (true) {
             try {
@@ -164,7 +164,7 @@ final class Deadman {
                 }
                 look();
             } catch (RuntimeException broken) {
-                // No descriptor left to read /proc with, say. Nobody else would try again.
+                // For example, no descriptor is left to read /proc with. No other process would retry.
                 System.err.println("watchdog: " + broken);
                 nap(BETWEEN_LOOKS.toNanos());
             }
@@ -265,7 +265,10 @@ final class Deadman {
                 || (vigil instanceof Vigil.Guard && !(vigil.isOver(ticker.nanos()) && left().isEmpty()));
     }
 
-    /** Goes on until nothing is left, or an agent has seen that nothing is: what it starts then is another server. */
+    /**
+     * Kills until no process is left, or an agent has disarmed the watchdog: what that agent starts next is another
+     * server.
+     */
     private void strike() {
         var rested = rests;
         var left = left();
@@ -280,7 +283,7 @@ final class Deadman {
             nap((since < KILL_PATIENCE.toNanos() ? BETWEEN_KILLS : BETWEEN_LOOKS).toNanos());
             left = left();
         }
-        // The disk that this goes to may be what stands still: never before the end.
+        // The log may be on the stalled disk, so it is written only after the kill.
         System.err.println("watchdog: killed PostgreSQL because the agent did not extend its write deadline");
     }
 

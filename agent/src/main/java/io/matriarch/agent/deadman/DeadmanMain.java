@@ -11,7 +11,10 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The deadman's process: {@code DeadmanMain SOCKET DATA VIGIL}. Only its agent starts it. */
+/**
+ * The watchdog process: {@code DeadmanMain SOCKET DATA DEADLINE}. Only its agent starts it. Agents and scripts of every
+ * release find the process by the full name of this class.
+ */
 public final class DeadmanMain {
 
     private DeadmanMain() {}
@@ -36,7 +39,7 @@ public final class DeadmanMain {
         Files.deleteIfExists(socket);
     }
 
-    /** Everything that a strike needs is loaded now: when it comes, the disk with the classes may stand still. */
+    /** Loads everything that a kill needs, because the disk with the classes may be stalled by then. */
     private static void rehearse() {
         Processes.in(Path.of("/nowhere"));
 

@@ -2,22 +2,25 @@ package io.matriarch.agent.deadman;
 
 import java.util.Optional;
 
-/** Until when the server may accept writes, as far as a deadman knows. Times are those of the machine's monotonic clock. */
+/**
+ * Until when the server may accept writes, as far as the watchdog knows. Times are those of the machine's monotonic
+ * clock.
+ */
 public sealed interface Vigil {
 
-    /** It is frozen at that moment and killed {@code freezeNanos} later, unless the deadline is moved. */
+    /** The server is frozen at that moment and killed {@code freezeNanos} later, unless the deadline is moved. */
     record Guard(long untilNanos, long freezeNanos) implements Vigil {
 
-        /** It is killed at that moment. */
+        /** The server is killed at that moment. */
         public Guard(long untilNanos) {
             this(untilNanos, 0);
         }
     }
 
-    /** It cannot accept writes or needs no deadline, so it is left alone. */
+    /** The server cannot accept writes or needs no deadline, so it is left alone. */
     record Rest() implements Vigil {}
 
-    /** No deadman answers: nobody knows. */
+    /** No watchdog answers, so the deadline is unknown. */
     record Unwatched() implements Vigil {}
 
     /** Whether the server has to stop now. */
@@ -25,7 +28,10 @@ public sealed interface Vigil {
         return this instanceof Guard(var until, var _) && nowNanos - until >= 0;
     }
 
-    /** As it is said over the socket: {@code guard UNTIL}, {@code guard UNTIL FREEZE} or {@code rest}. A watchdog of 0.4.0 hangs up on the second, and is replaced. */
+    /**
+     * The form on the socket: {@code guard UNTIL}, {@code guard UNTIL FREEZE} or {@code rest}. A watchdog of 0.4.0
+     * disconnects on the second, and is replaced.
+     */
     default String line() {
         return switch (this) {
             case Guard(var until, var freeze) -> "guard " + until + (freeze == 0 ? "" : " " + freeze);
@@ -34,7 +40,7 @@ public sealed interface Vigil {
         };
     }
 
-    /** What {@link #line} said; empty when it is something else. */
+    /** The reverse of {@link #line}; empty for any other text. */
     static Optional<Vigil> parse(String line) {
         if (line.equals("rest")) {
             return Optional.of(new Rest());

@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Lines over a unix domain socket. The deadman greets with {@code deadman 1 PID} and what it was told last; the agent says
- * {@code NUMBER VIGIL}, which {@code frozen UNTIL} may follow; the deadman says number and vigil back once it keeps to them. A watchdog of
- * 0.5.0 hangs up on {@code frozen}, and is replaced.
+ * The watchdog's line protocol on a unix socket. The watchdog greets with {@code deadman 1 PID} and its current
+ * deadline. The agent sends {@code NUMBER DEADLINE}, which {@code frozen UNTIL} may follow. The watchdog echoes number
+ * and deadline once it enforces them. A watchdog of 0.5.0 disconnects on {@code frozen}, and is replaced.
  */
 public final class Wire implements AutoCloseable {
 
@@ -18,7 +18,7 @@ public final class Wire implements AutoCloseable {
     private static final int LONGEST_LINE = 100;
 
     /**
-     * What the agent says: the vigil, and a number that tells it from those before.
+     * A deadline, with a sequence number.
      *
      * @param frozenUntil the end of an early freeze (ADR 67), which may have passed
      */
@@ -45,7 +45,7 @@ public final class Wire implements AutoCloseable {
         }
     }
 
-    /** Which process greets, and what it was told last. */
+    /** The watchdog's process id and its current deadline. */
     public record Greeting(long processId, Vigil vigil) {
 
         static Optional<Greeting> parse(String line) {
@@ -72,7 +72,7 @@ public final class Wire implements AutoCloseable {
         say(greeting.line());
     }
 
-    /** The greeting of the other side; empty when it is none that we understand. */
+    /** Empty if the other side sends something else. */
     public Optional<Greeting> greeting() throws IOException {
         return Greeting.parse(hear().orElse(""));
     }
@@ -81,7 +81,7 @@ public final class Wire implements AutoCloseable {
         say(order.line());
     }
 
-    /** The next order or acknowledgement; empty at the end, and when it is none that we understand. */
+    /** The next order or acknowledgement; empty at the end of the stream, and for an invalid line. */
     public Optional<Order> order() throws IOException {
         return hear().flatMap(Order::parse);
     }
@@ -120,7 +120,7 @@ public final class Wire implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException closedAnyway) {
-            // Nobody waits for it any more.
+            // Nothing depends on this connection any more.
         }
     }
 }

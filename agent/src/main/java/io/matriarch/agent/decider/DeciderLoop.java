@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Watches the decider key. While an orchestrator holds it, nothing else happens. While an agent holds it, this one reports and takes
- * assignments through etcd ({@link MemberLink}). While nobody holds it, this agent acquires it as soon as it sees a reason ({@link Term}).
- * Call it only from {@link DeciderHost#execute}.
+ * Watches the decider key. While an orchestrator holds it, nothing else happens. While an agent holds it, this one
+ * reports and takes assignments through etcd ({@link MemberLink}). While it is free, this agent acquires it as soon as
+ * a decision is needed ({@link Term}). Call it only from {@link DeciderHost#execute}.
  */
 public final class DeciderLoop {
 
@@ -86,7 +86,7 @@ public final class DeciderLoop {
         return orchestrated;
     }
 
-    /** Gives the key up, if it is held. */
+    /** Releases the key, if it is held. */
     public void close() {
         closed = true;
         setAvailable(false);

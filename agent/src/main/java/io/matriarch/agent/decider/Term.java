@@ -22,8 +22,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The time in which this agent holds the decider key. It turns what etcd shows into observations, asks the policy, and stores each decision
- * before it tells anybody. The state is always the one read from etcd, so a write whose outcome is unknown needs no special care.
+ * The time in which this agent holds the decider key. It turns what etcd shows into observations, asks the policy, and
+ * stores each decision before it sends any assignment. The state is always the one read from etcd, so a write whose
+ * outcome is unknown needs no special care.
  */
 final class Term {
 

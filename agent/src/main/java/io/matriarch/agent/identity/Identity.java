@@ -27,7 +27,7 @@ public record Identity(AgentConfig config, boolean hadAddress, Optional<Boolean>
                 : Optional.empty();
     }
 
-    /** Why the cluster has let this machine go. An older state, as in a restored etcd, shows nothing. */
+    /** Why this machine is no longer a member. An older state, as in a restored etcd, proves nothing. */
     public Optional<String> removalIn(ClusterState state) {
         var self = config.instance();
         var own = Member.of(self, config.members()).flatMap(Member::incarnation).orElse(0L);

@@ -44,7 +44,7 @@ public final class IdentityGuard implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-    /** The connection of an orchestrator that has let this machine go can stay open for minutes. */
+    /** The connection of an orchestrator that has removed this member can stay open for minutes. */
     private static final int ROUNDS_WHILE_ATTACHED = 12;
 
     /** Why the agent must not go on. */

@@ -3,16 +3,16 @@ package io.matriarch.agent.internal;
 import java.util.regex.Pattern;
 
 /**
- * Takes passwords out of lines, since more people read Loki and events than a node's files. Matriarch writes none, but PostgreSQL logs a statement
- * that has failed, whatever is in it.
+ * Takes passwords out of log lines, because more people can read Loki and events than a host's files. Matriarch logs
+ * none, but PostgreSQL logs every failed statement.
  */
 public final class Redaction {
 
     private static final String INSTEAD = "$1***";
 
     /**
-     * A string literal or a bare word after "password", or what stands between name and host in a URL. All repetition is possessive: no
-     * line makes it slow, or its stack deep. What does not end ends with its line.
+     * A string literal or a bare word after "password". All repetition is possessive, so no line makes it slow or
+     * overflows the stack. An unterminated literal ends with its line.
      */
     private static final Pattern SECRET = Pattern.compile("""
             (\\bpassword\\s*+=?+\\s*+)\

@@ -5,7 +5,10 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** For what is done every second: a virtual thread that starts, or waits for a socket, wakes other threads on the way. */
+/**
+ * Platform threads for work that repeats every second. A virtual thread that starts, or waits for a socket, also wakes
+ * other threads.
+ */
 public final class RoutineThreads {
 
     private RoutineThreads() {}

@@ -4,7 +4,7 @@ import io.matriarch.agent.internal.MetricsText;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What there is and what was sent, for Prometheus; the names are promtail's, which people watch already. */
+/** The metrics of log shipping, under promtail's names, which existing dashboards use. */
 final class Figures {
 
     private final SortedMap<String, Figure> figures = new TreeMap<>();
@@ -39,7 +39,7 @@ final class Figures {
     /**
      * Prometheus' text format.
      *
-     * @param sizes of the logs there are, in bytes
+     * @param sizes of the existing logs, in bytes
      */
     synchronized String exposition(SortedMap<String, Long> sizes) {
         var text = new MetricsText();

@@ -13,7 +13,7 @@ import java.util.TreeSet;
  * A log on this node.
  *
  * @param name its path below the instance's directory
- * @param source whose it is: postgres, agent, pgbouncer, pgbackrest ...
+ * @param source the program that writes it, such as postgres, agent, pgbouncer or pgbackrest
  */
 record LogFile(String name, String source) implements Comparable<LogFile> {
 
@@ -21,7 +21,7 @@ record LogFile(String name, String source) implements Comparable<LogFile> {
     private static final String LOG_OF_POSTGRES = "logs/postgresql";
     private static final String LOGS_OF_PGBACKREST = "logs/";
 
-    /** All there are now and may be read: whatever runs for an instance writes its log in a directory below that of the instance. */
+    /** The readable logs of an instance. Every program writes its log in a subdirectory of the instance's directory. */
     static List<LogFile> below(Path instance) throws IOException {
         var files = new ArrayList<LogFile>();
         // On a mount point, lost+found belongs to root.
@@ -38,7 +38,7 @@ record LogFile(String name, String source) implements Comparable<LogFile> {
         return files.stream().sorted().toList();
     }
 
-    /** Those below, and what PostgreSQL's logging collector writes elsewhere now. */
+    /** Those, and the current files of PostgreSQL's logging collector. */
     static List<LogFile> toShip(Path instance) throws IOException {
         var files = new TreeSet<LogFile>();
         ServerLog.collected(DataLocation.of(instance)).stream()

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts aside what has become long of an instance's logs, so that none fills the disk of a server that runs for months. The programs go on
- * writing to the file that they have opened, so that is copied and emptied.
+ * Rotates an instance's logs by size, so that none fills the disk. The programs keep their files open, so a log is
+ * copied and truncated.
  */
 public final class LogKeeper implements AutoCloseable {
 
@@ -81,7 +81,7 @@ public final class LogKeeper implements AutoCloseable {
         }
     }
 
-    /** What is written between the last byte that is copied and the end is lost: a line or two at the very most. */
+    /** What is written between the end of the copy and the truncation is lost: at most a line or two. */
     private static void putAside(Path log) throws IOException {
         var copy = log.resolveSibling(log.getFileName() + ".new");
         Files.deleteIfExists(copy);

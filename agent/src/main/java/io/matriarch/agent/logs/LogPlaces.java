@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How far each log was sent, in a file, so that the next agent goes on there. */
+/** How far each log was shipped. It is kept in a file, so that the next agent continues there. */
 final class LogPlaces {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogPlaces.class);
@@ -30,7 +30,7 @@ final class LogPlaces {
         this.noted = places;
     }
 
-    /** What was noted in {@code file}. Without that logs are sent from their beginning: better twice than never. */
+    /** Without a readable file, logs are shipped from their beginning: duplicates are better than gaps. */
     static LogPlaces notedIn(Path file) {
         try {
             if (Files.exists(file)) {
@@ -52,12 +52,11 @@ final class LogPlaces {
         return Optional.ofNullable(places.get(log));
     }
 
-    /** It was sent that far. */
     void reached(String log, Place place) {
         places.put(log, place);
     }
 
-    /** Sees to it that the next agent knows what this one does. */
+    /** Writes the file, if a position has changed. */
     void note() throws IOException {
         if (places.equals(noted)) {
             return;

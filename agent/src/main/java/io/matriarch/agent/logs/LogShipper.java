@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Sends the logs of an instance to Loki, each line at least once. Never holds up whoever calls it, and takes its time: PostgreSQL works
- * on the same machine.
+ * Ships the logs of an instance to Loki, each line at least once. It never blocks its caller, and limits its rate
+ * because PostgreSQL runs on the same machine.
  */
 public final class LogShipper implements AutoCloseable {
 
@@ -51,10 +51,10 @@ public final class LogShipper implements AutoCloseable {
     private final ZoneId hostZone = ZoneId.systemDefault();
     private final MetricsPort metrics;
     private final LogPlaces places;
-    /** Where a log goes on behind the last piece: when that ended. */
+    /** For each log with a backlog, the time of the last line that was shipped. */
     private final Map<String, Instant> unfinished = new HashMap<>();
 
-    /** Held during a round, which is not broken off: what Loki has taken by then would be sent again. */
+    /** Held during a round. An interrupted round would send again what Loki has already accepted. */
     private final ReentrantLock round = new ReentrantLock();
 
     private final Thread thread = Thread.ofVirtual().name(LOGS).unstarted(this::run);
@@ -73,7 +73,7 @@ public final class LogShipper implements AutoCloseable {
     }
 
     /**
-     * Begins to work once it knows for whom.
+     * Shipping begins with the first configuration.
      *
      * @param instance the directory of the instance
      */
@@ -83,7 +83,7 @@ public final class LogShipper implements AutoCloseable {
         return shipper;
     }
 
-    /** From now on it is so; returns at once. */
+    /** Applies that configuration; returns at once. */
     public void consider(AgentConfig now) {
         var before = config;
         config = Optional.of(now);
@@ -124,8 +124,8 @@ public final class LogShipper implements AutoCloseable {
         }
         var around = now.get().settings().around();
         var closed = metrics.open(now.get().address(), around.logsPort());
-        // Logs are sent without it, too: the port may be somebody else's. Where they are not, that may be a promtail,
-        // which has its own Loki.
+        // Logs are shipped without the port too. Where shipping is off, a promtail may have the port, which is no
+        // problem.
         troubles.tell(
                 Condition.Code.MONITORING,
                 METRICS,
@@ -144,7 +144,7 @@ public final class LogShipper implements AutoCloseable {
                 sizes.put(log.name(), Files.size(instance.resolve(log.name())));
             }
         } catch (IOException | DirectoryIteratorException gone) {
-            // Somebody has put it aside just now; the next answer has the others again.
+            // The file has just been rotated; the next scrape is complete again.
         }
         return sizes;
     }
@@ -205,7 +205,7 @@ public final class LogShipper implements AutoCloseable {
             }
             case Loki.Answer.Refused(var why) -> {
                 figures.dropped(log.source(), lines);
-                // Always the same words: this is logged when it changes, and that is sent too.
+                // The text is constant, because each change is logged and that line is shipped too.
                 refusal = Optional.of("Loki rejects log lines: " + why);
             }
             case Loki.Answer.Unavailable(var why) -> {
@@ -227,7 +227,7 @@ public final class LogShipper implements AutoCloseable {
         return labels;
     }
 
-    /** Ends what is under way first, so that the next agent does not send it again; but not for long. */
+    /** Waits briefly for the round under way, so that the next agent does not repeat it. */
     @Override
     public void close() {
         try {

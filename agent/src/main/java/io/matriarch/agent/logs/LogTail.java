@@ -13,12 +13,12 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32;
 
 /**
- * Reads what a log has grown by. Logs are put aside as {@code <name>.1} when they have become long, by renaming them or by copying and
- * emptying them; so a file is known by how it begins, not by its name or inode.
+ * Reads the new lines of a log. Logs are rotated to {@code <name>.1}, by renaming or by copying and truncating, so a
+ * file is identified by its first bytes and not by its name or inode.
  */
 final class LogTail {
 
-    /** At once, and so the longest line. */
+    /** The size of one read, and so of the longest line. */
     static final int MOST_BYTES = 256 << 10;
 
     /** More than the time in a log's first line. */
@@ -37,12 +37,12 @@ final class LogTail {
     /**
      * Whole lines that follow one another.
      *
-     * @param next the place behind them; empty when there is nothing new
+     * @param next the position after them; empty when there is nothing new
      * @param more whether the log goes on
      */
     record Piece(List<String> lines, Optional<Place> next, boolean more) {}
 
-    /** The next lines after a place. What was put aside meanwhile comes first. */
+    /** The lines after a position. The rest of a file that was rotated meanwhile comes first. */
     static Piece read(Path log, Optional<Place> after) throws IOException {
         var aside = log.resolveSibling(log.getFileName() + ".1");
         try (var channel = FileChannel.open(log)) {
@@ -63,7 +63,7 @@ final class LogTail {
         }
     }
 
-    /** Where to go on in this file; empty when the place is in another. */
+    /** Where to continue in this file; empty if the position is in another file. */
     private static OptionalLong offset(FileChannel channel, Optional<Place> after) throws IOException {
         return after.isPresent()
                         && channel.size() >= after.get().offset()
@@ -76,7 +76,7 @@ final class LogTail {
     /**
      * The next lines of one file.
      *
-     * @param ended whether nobody writes to it any more, so that its last line is whole as it is
+     * @param ended whether the file is no longer written, so that its last line is complete without a line break
      */
     private static Piece read(FileChannel channel, long offset, boolean ended) throws IOException {
         var bytes = read(channel, offset, MOST_BYTES);

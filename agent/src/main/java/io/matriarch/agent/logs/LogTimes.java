@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** When lines were written, as they say themselves: most programs on a node begin their lines with date and time. */
+/** Reads the timestamps with which most programs begin their log lines. */
 final class LogTimes {
 
     private static final Pattern STAMP = Pattern.compile(
@@ -19,11 +19,11 @@ final class LogTimes {
     private LogTimes() {}
 
     /**
-     * The time of each line. One that says nothing belongs to the line before, at the beginning to the one after. Lines of the same
-     * millisecond are a nanosecond apart: Loki drops a line that is like another of the same time.
+     * The time of each line. A line without a timestamp gets that of the line before it, or at the beginning that of
+     * the next. Lines of the same millisecond are a nanosecond apart, because Loki drops equal lines with equal times.
      *
-     * @param otherwise when no line says anything
-     * @param zone of those that name none
+     * @param otherwise used if no line has a timestamp
+     * @param zone of timestamps that name none
      */
     static List<Instant> of(List<String> lines, Instant otherwise, ZoneId zone) {
         var stamps = lines.stream().map(line -> stamp(line, zone)).toList();
@@ -59,7 +59,10 @@ final class LogTimes {
         }
     }
 
-    /** Summer times have abbreviations that are no names of zones; a server that writes them is where its node is. */
+    /**
+     * Abbreviations of daylight saving times are no zone ids; a server that writes them is taken to be in the host's
+     * zone.
+     */
     private static ZoneId zone(String name, ZoneId otherwise) {
         try {
             return ZoneId.of(name);

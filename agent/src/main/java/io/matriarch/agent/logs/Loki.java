@@ -50,17 +50,20 @@ record Loki(String endpoint, Map<String, String> headers) {
 
     private static final int PATIENCE_MILLIS = 10_000;
 
-    /** Too old, too long, too large. Anything else, such as a wrong path or a missing right, somebody will mend. */
+    /**
+     * Too old, too long or too large. Any other error, such as a wrong path or a missing permission, can be fixed, so
+     * it is retried.
+     */
     private static final List<Integer> THIS_CANNOT_BE_TAKEN = List.of(400, 413, 422);
 
-    /** What came of a push. */
+    /** The result of a push. */
     sealed interface Answer {
         record Accepted() implements Answer {}
 
         /** It will never take these lines. */
         record Refused(String why) implements Answer {}
 
-        /** It may take them later, or has taken them and could not say so. */
+        /** Loki may accept the lines later, or has accepted them without an answer. */
         record Unavailable(String why) implements Answer {}
     }
 
@@ -85,7 +88,7 @@ record Loki(String endpoint, Map<String, String> headers) {
             try {
                 connection.setConnectTimeout(PATIENCE_MILLIS);
                 connection.setReadTimeout(PATIENCE_MILLIS);
-                // Java would follow with a GET, which is answered, and nothing was sent.
+                // Java would follow a redirect with a GET, which succeeds without sending the lines.
                 connection.setInstanceFollowRedirects(false);
                 connection.setDoOutput(true);
                 connection.setRequestProperty("Content-Type", "application/json");

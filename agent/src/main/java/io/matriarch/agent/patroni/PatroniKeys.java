@@ -87,12 +87,12 @@ public final class PatroniKeys {
         return node;
     }
 
-    /** Whether no failover is decided for now. */
+    /** Whether automatic failover is paused. */
     public static boolean isPaused(AgentConfig config) {
         return config.paused().orElse(false);
     }
 
-    /** Patroni leaves out what is false; who never leads because of its role has the tag that says so. */
+    /** Patroni leaves out tags that are false. A member whose role rules out a promotion gets {@code nofailover}. */
     public static ObjectNode tags(AgentConfig config) {
         var node = JSON.objectNode();
         Member.of(config.instance(), config.members()).ifPresent(self -> {
@@ -126,9 +126,9 @@ public final class PatroniKeys {
     }
 
     /**
-     * The keys that the leader writes, by their names below the cluster's prefix.
+     * The keys that the primary writes, by their names below the cluster's prefix.
      *
-     * @param history the leader's timelines; empty when they are not known
+     * @param history the primary's timeline history; empty when it is not known
      */
     public static SortedMap<String, String> cluster(AgentReport report, AgentConfig config, JsonNode history) {
         var keys = new TreeMap<String, String>();
@@ -214,7 +214,7 @@ public final class PatroniKeys {
     /** The name of the key with the history. */
     public static final String HISTORY = "history";
 
-    /** The history that the keys say; {@code own} where they say none. */
+    /** The timeline history among those keys, or else {@code own}. */
     public static JsonNode told(SortedMap<String, String> keys, JsonNode own) {
         try {
             var told = MAPPER.readTree(keys.getOrDefault(HISTORY, ""));
@@ -225,7 +225,8 @@ public final class PatroniKeys {
     }
 
     /**
-     * The history with who led next on each line, and since when: {@code leader} on the last, and what was {@code told} on the others.
+     * The history with each line's new primary and time: {@code leader} on the last line, and those of {@code told} on
+     * the others.
      *
      * @param leader its {@code patroni_name}
      */
@@ -253,7 +254,7 @@ public final class PatroniKeys {
     }
 
     /**
-     * {@code history}: one line for every timeline that was left, {@code [timeline, position, reason]}.
+     * {@code history}: one line for every timeline that has ended, {@code [timeline, position, reason]}.
      *
      * @param historyFile the text of the newest history file in pg_wal
      */

@@ -10,7 +10,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.member.MemberNames;
 import java.util.Optional;
 
-/** Our vocabulary in Patroni's. */
+/** Matriarch's states and roles in Patroni's vocabulary. */
 public final class PatroniWords {
 
     public static final String IN_ARCHIVE_RECOVERY = "in archive recovery";

@@ -1,7 +1,7 @@
 package io.matriarch.agent.rest;
 
 /**
- * An answer.
+ * An HTTP response.
  *
  * @param status an HTTP status
  * @param contentType of the body

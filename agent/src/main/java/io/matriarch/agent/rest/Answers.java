@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What an agent answers to Patroni's questions. A path that is not known is answered as Patroni does: 503 with the status.
+ * The answers to the read requests of Patroni's REST API. An unknown path gets 503 with the status, as from Patroni.
  *
  * @see <a href="https://patroni.readthedocs.io/en/latest/rest_api.html">Patroni REST API</a>
  */
@@ -154,7 +154,9 @@ final class Answers {
         return Answer.text(status, "");
     }
 
-    /** The loop is slower on a bad disk than it should be; on a primary that shows first as authority that runs out. */
+    /**
+     * A slow disk slows the loop down. On a primary the limit is one TTL, because its write deadline passes by then.
+     */
     private static boolean isAlive(Snapshot seen, long now) {
         var ttl = seen.config().lease().ttl().toNanos();
         return now - seen.beatNanos() < (seen.server().isWritable() ? ttl : 2 * ttl);
@@ -176,7 +178,7 @@ final class Answers {
     /** Whether a replica is close behind: with {@code mode=write} it need not have replayed what it has received. */
     private static boolean isReady(SortedMap<String, String> query, Snapshot seen) {
         var usual = seen.config().settings().rpoBytes();
-        // In quorum mode nothing may be lost, and yet a replica is always a little behind.
+        // In quorum mode pg_rpo is 0, but a replica is always a little behind.
         var bound = bound(query).orElse(usual == 0 ? ClusterSettings.DEFAULT_RPO_BYTES : usual);
         var written = "write".equals(query.get("mode"));
         return isWithin(bound, written ? received(seen) : seen.server().replayed(), seen);
@@ -195,7 +197,10 @@ final class Answers {
                         .equalsIgnoreCase(entry.getValue()));
     }
 
-    /** Whether a replica that streams has {@code reached} all but so many bytes of what the leader has, as far as it has heard. */
+    /**
+     * Whether {@code reached} of a streaming replica is within so many bytes of the last known end of the primary's
+     * WAL.
+     */
     private static boolean isWithin(long bytes, Optional<Lsn> reached, Snapshot seen) {
         var end = Stream.of(seen.server().replay().flatMap(Replay::upstreamEnd), received(seen))
                 .flatMap(Optional::stream)
@@ -212,7 +217,7 @@ final class Answers {
                 .or(() -> seen.server().position());
     }
 
-    /** Reads {@code 1048576} or {@code 16MB}; like Patroni, what cannot be read is no bound. */
+    /** Reads {@code 1048576} or {@code 16MB}. As with Patroni, an invalid value sets no bound. */
     private static Optional<Long> bytes(String text) {
         var match = SIZE.matcher(text.strip());
         if (!match.matches()) {
@@ -287,7 +292,7 @@ final class Answers {
         return node;
     }
 
-    /** Patroni says 150017; a data directory that does not run only knows its major version. */
+    /** Patroni shows 150017; of a stopped server only the major version is known. */
     static int fullVersion(int version) {
         return version < 1000 ? version * 10_000 : version;
     }

@@ -21,8 +21,8 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * Patroni's {@code /cluster}, the same from every member: this one as it is, the others as etcd last heard of them, and those who stream from
- * this one as it sees them.
+ * Patroni's {@code /cluster}, which every member can answer. It combines this member's own state, its view of its
+ * standbys, and the other members' keys in etcd.
  */
 final class ClusterAnswer {
 
@@ -53,7 +53,7 @@ final class ClusterAnswer {
                 : Optional.ofNullable(shown.get(LEADER)).or(() -> seen.leader().map(names::nameOf));
     }
 
-    /** @param leads whether this one does */
+    /** @param leads whether this member holds the leader key */
     static ObjectNode of(Snapshot seen, boolean leads, Inquiry inquiry) {
         return new ClusterAnswer(seen, inquiry, leads).node();
     }

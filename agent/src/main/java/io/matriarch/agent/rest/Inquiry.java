@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** What is looked up only when somebody asks for it. May take a moment. */
+/** What the REST port looks up only on request. Calls may block briefly. */
 public interface Inquiry {
 
     /** Keys of the cluster in etcd, by their names below its prefix, as far as they exist; none when etcd does not answer. */
@@ -16,7 +16,7 @@ public interface Inquiry {
     /** The synchronous standbys as etcd had them a moment ago; empty where that is not known. Fast enough for a health check. */
     Optional<StandbyRecord> synchronous();
 
-    /** Whether somebody held the leader key a moment ago; false if that is unknown. */
+    /** Whether the leader key was held a moment ago; false if that is unknown. */
     boolean hasLeader();
 
     /** When PostgreSQL's main process was started; empty when none runs. */

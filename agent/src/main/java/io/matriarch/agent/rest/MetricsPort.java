@@ -6,7 +6,7 @@ import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A port that answers Prometheus, where that is wanted. For any thread. */
+/** An optional port for Prometheus. Thread-safe. */
 public final class MetricsPort implements AutoCloseable {
 
     private final Supplier<String> metrics;
@@ -23,7 +23,9 @@ public final class MetricsPort implements AutoCloseable {
         this.metrics = metrics;
     }
 
-    /** From now on it is there, and nowhere else; returns why that cannot be. Cheap when nothing changes. */
+    /**
+     * Listens at that address and closes any earlier one; returns the reason if that fails. Cheap when nothing changes.
+     */
     public synchronized Optional<String> open(NodeAddress address, int port) {
         if (open.filter(now -> now.port() == port && now.address().equals(address))
                 .isPresent()) {

@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the replaced agent last answered to health checks. Its successor repeats that until it knows better, because a load balancer closes
- * every session of a server that fails two checks.
+ * The replaced agent's last answers to health checks. The new agent repeats them until it has its own, because a load
+ * balancer closes every session of a server that fails two checks.
  *
  * @param statuses HTTP statuses by {@link #key}
  * @param untilNanos when they expire

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the endpoints are, as soon as that port can be had. Somebody else may have it for a while, such as the agent before this one, or
- * Patroni on a host that is being taken over. PostgreSQL and its lease wait for nobody's port.
+ * Opens the REST port as soon as it is free. The previous agent, or Patroni on a host that is being adopted, may still
+ * have it. PostgreSQL and its lease do not wait for that.
  */
 public final class RestPort implements AutoCloseable {
 
@@ -36,7 +36,7 @@ public final class RestPort implements AutoCloseable {
     /**
      * Opens it now, or in the background.
      *
-     * @param trouble hears why it cannot be had, and when it can
+     * @param trouble gets the reason while the port cannot be bound, and an empty value once it is
      */
     public static RestPort open(Opening opening, Pause pause, Consumer<Optional<String>> trouble) {
         var port = new RestPort(opening, pause, trouble);

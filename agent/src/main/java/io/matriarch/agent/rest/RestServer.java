@@ -86,12 +86,12 @@ public final class RestServer implements AutoCloseable {
     }
 
     /**
-     * Binds and serves {@link Answers}, with HTTPS if {@code tls} serves it now, or continues with the server that a {@link RestHandover} has
-     * bound to that port.
+     * Binds and serves {@link Answers}, with HTTPS if {@code tls} serves it now, or continues with the server that a
+     * {@link RestHandover} has bound to that port.
      *
      * @param wanted with port 0 for any free one
-     * @param snapshots the newest; empty until the agent has looked
-     * @throws IOException when the port cannot be had
+     * @param snapshots the newest; empty before the agent's first report
+     * @throws IOException when the port cannot be bound
      */
     public static RestServer start(
             InetSocketAddress wanted, Https tls, Supplier<Optional<Snapshot>> snapshots,
@@ -117,7 +117,7 @@ public final class RestServer implements AutoCloseable {
      * Binds and serves {@code /metrics} alone.
      *
      * @param metrics in Prometheus' text format
-     * @throws IOException when the port cannot be had
+     * @throws IOException when the port cannot be bound
      */
     public static RestServer forMetrics(InetAddress address, int port, Supplier<String> metrics) throws IOException {
         var rest = bound(new InetSocketAddress(address, port), Optional.empty());

@@ -16,17 +16,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What an agent answers from. Times are monotonic nanoseconds.
+ * The agent's state from which the REST port answers. Times are monotonic nanoseconds.
  *
  * @param report the last one
  * @param authorityUntilNanos until when the server may accept writes
- * @param failsafe whether it accepts writes although its lease has run out, for others confirm that nobody else leads
+ * @param failsafe whether it accepts writes although its lease has expired, because other members extend its write
+ *     deadline
  * @param serverAway whether the server has ended or starts, and may be back in a moment
- * @param ledNanos when it last led and accepted writes, unless another has taken its place
- * @param leader who leads, as far as is known here
- * @param beatNanos when the agent's loop last went round
- * @param history Patroni's lines of it, as far as known
- * @param etcdSeenEpochSeconds when etcd last took something from us; 0 when it never did
+ * @param ledNanos when it last accepted writes as primary, unless another member has replaced it
+ * @param leader the primary or standby leader, as far as this agent knows
+ * @param beatNanos when the agent's loop last took a step
+ * @param history the timeline history in Patroni's format, as far as it is known
+ * @param etcdSeenEpochSeconds when a write to etcd last succeeded; 0 if none has
  */
 public record Snapshot(
         AgentReport report,
@@ -50,21 +51,22 @@ public record Snapshot(
         return server().state() == ServerState.RUNNING;
     }
 
-    /** A primary whose authority lasts: the only one that may be called so. */
+    /** Only a writable server whose write deadline has not passed counts as primary. */
     boolean isLeaderAt(long now) {
         return server().isWritable()
                 && authorityUntilNanos.filter(until -> now - until < 0).isPresent();
     }
 
-    /** Who leads a standby cluster under its lease. */
+    /** Whether it is a standby leader with a valid lease. */
     boolean isStandbyLeaderAt(long now) {
         return PatroniWords.isStandbyLeader(report(), config())
                 && authorityUntilNanos.filter(until -> now - until < 0).isPresent();
     }
 
     /**
-     * Whether new clients of the leader's pooler shall come here. Between two leaders that is where the last one was: there they wait,
-     * instead of being turned away. For a moment only, for an agent that hears from nobody does not know who leads.
+     * Whether new clients of the primary's pooler should come here. Between two primaries they go to the last one,
+     * where they wait instead of being refused. That lasts only a moment, because an isolated agent does not learn of
+     * the successor.
      */
     boolean poolsForLeaderAt(long now) {
         return isLeaderAt(now)
@@ -77,7 +79,7 @@ public record Snapshot(
                 && server().role().filter(role -> role == ServerRole.STANDBY).isPresent();
     }
 
-    /** Whether the leader counts what it acknowledges: in quorum mode, and if it streams from that one. */
+    /** Whether it is in the synchronous standby set in quorum mode, and streams from the primary. */
     boolean isSynchronous(Inquiry inquiry) {
         return isStreaming()
                 && Member.of(config.instance(), config.members())
@@ -99,7 +101,7 @@ public record Snapshot(
                                 .isPresent());
     }
 
-    /** Whether a leader counts what {@code member} acknowledges: by the key {@code sync}, or else by its tags. */
+    /** Whether {@code member} is a synchronous standby: by the key {@code sync}, or else by its tags. */
     boolean counts(Member member, Inquiry inquiry) {
         return config.settings().rpoBytes() == 0
                 && config.settings().inside().upstream().isEmpty()
@@ -117,7 +119,7 @@ public record Snapshot(
         return PatroniWords.replicationState(server(), config);
     }
 
-    /** When what a standby replayed last was committed, as far as the host's clock says {@code now}. */
+    /** The commit time of the last replayed transaction, given the host's time {@code now}. */
     Optional<Instant> replayedAt(Instant now) {
         return server().supplies()
                 .behind()

@@ -5,24 +5,26 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A node's claim to the address of the leader. It has a key of its own in etcd, beside the leader's: in quorum mode another leads before the
- * old leader's lease is over, but nobody takes the address before the old host has lost it. Pure; times are monotonic nanoseconds.
+ * A host's lease on the virtual IP. It has its own key in etcd beside the leader key: in quorum mode a successor is
+ * promoted before the old leader lease expires, but must not add the address before the old host has lost it. Pure;
+ * times are monotonic nanoseconds.
  *
- * <p>Never on two hosts: the holder writes the key again and again, and counts a write that succeeded from when it was sent, <i>s</i>. It gives
- * the address only lifetimes that are over before <i>s</i> + hold, so the kernel has taken it away by then, though the agent be killed, frozen or
- * cut off. The next one has seen the key unchanged for that long, by its own clock, when it takes it; and it saw it after it was written, which was
- * after <i>s</i>. It takes it by a transaction that fails if the key was written since. An agent that gives the claim back has taken the
- * address away itself. {@link AddressProofs} has the rule for the time in which etcd does not answer.
+ * <p>The address is never on two hosts. The holder keeps rewriting the key, and counts a successful write from its
+ * sending time <i>s</i>. It gives the address only lifetimes that end before <i>s</i> + hold, so the kernel has removed
+ * it by then, even if the agent is killed, frozen or cut off. The successor takes the key only after seeing it
+ * unchanged for that long by its own clock, and it first saw that value after <i>s</i>. Its transaction fails if the
+ * key was written since. An agent that releases the key has removed the address first. {@link AddressProofs} has the
+ * rule for the time in which etcd does not answer.
  *
- * @param record what the key says while the claim is held
- * @param endNanos when the address has to be gone, unless the claim is renewed
+ * @param record the value of the key while the lease is held
+ * @param endNanos when the address has to be gone, unless the lease is renewed
  */
 record AddressClaim(AddressRecord record, long endNanos) {
 
-    /** The kernel looks for addresses whose time is over once a second at most: when another has just been added, it is late by that. */
+    /** The kernel checks for expired addresses at most once a second, so it can be late by that much. */
     static final Duration KERNEL = Duration.ofSeconds(1);
 
-    /** For a command that is slow to begin, and for clocks that do not run alike. */
+    /** For a command that is slow to start, and for clock drift. */
     static final Duration MARGIN = Duration.ofMillis(100);
 
     /** More than two clocks drift apart in {@link AddressTerms#WITHOUT_ETCD}. */
@@ -31,10 +33,10 @@ record AddressClaim(AddressRecord record, long endNanos) {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     /**
-     * How long the address may stay.
+     * The {@code valid_lft} of the address.
      *
-     * @param lifetime in whole seconds, which is what the kernel knows
-     * @param latestNanos when the kernel has to be told at the latest, as it counts from then
+     * @param lifetime in whole seconds, the kernel's unit
+     * @param latestNanos the latest moment to set it, because the kernel counts from then
      */
     record Stay(Duration lifetime, long latestNanos) {}
 
@@ -45,7 +47,10 @@ record AddressClaim(AddressRecord record, long endNanos) {
                 sentNanos + AddressTerms.holdOf(record.hold()).minus(MARGIN).toNanos());
     }
 
-    /** This confirmed claim, extended by a proof of authority that was sent at {@code sentNanos}. It ends within the time that the key states. */
+    /**
+     * This lease, extended by a heartbeat write or failsafe request that was sent at {@code sentNanos}. It ends within
+     * the time that the key states.
+     */
     AddressClaim proven(long sentNanos) {
         var gained = confirmed(record, sentNanos).endNanos - endNanos;
         var most = AddressTerms.WITHOUT_ETCD.minus(DRIFT).toNanos();
@@ -62,7 +67,7 @@ record AddressClaim(AddressRecord record, long endNanos) {
                 : Optional.empty();
     }
 
-    /** Until when the address can be kept once more, with time enough for the command. */
+    /** The last moment at which the address can be refreshed, with time for the command. */
     long lastCallNanos() {
         return endNanos - KERNEL.plus(SECOND).plus(MARGIN).toNanos();
     }

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the cluster's virtual address on this node while it leads, on a thread of its own. The address lasts no longer than the claim to
- * it, whatever becomes of this process.
+ * Keeps the virtual IP on this host while its instance is primary, on a thread of its own. The address never outlasts
+ * its lease, whatever happens to this process.
  */
 public final class AddressKeeper implements AutoCloseable {
 
@@ -29,7 +29,7 @@ public final class AddressKeeper implements AutoCloseable {
     private static final String NAME = "virtual IP";
     private static final String ANNOUNCEMENT = "virtual IP announcement";
     private static final Duration PATIENCE = Duration.ofSeconds(1);
-    /** As long as the address stays without an answer. */
+    /** As long as the address lasts without a renewal. */
     private static final Duration RENEWAL_PATIENCE = Duration.ofMillis(1_500);
 
     private static final Duration REST = Duration.ZERO;
@@ -50,23 +50,23 @@ public final class AddressKeeper implements AutoCloseable {
     /** Uses the key until it has ended. */
     private Optional<Thread> renewing = Optional.empty();
 
-    /** The address as it was added last, with its network interface: that is not looked for each time. */
+    /** The address as it was last added, with its network interface, so that is not looked up each time. */
     private Optional<HostAddress> place = Optional.empty();
 
     /**
-     * An address that this node shall have while it leads.
+     * The address that this host should have while its instance is primary.
      *
-     * @param leads the epoch in which it leads and accepts writes; absent when it does not
+     * @param leads the epoch in which the instance accepts writes as primary; empty otherwise
      */
     public record Wish(HostAddress address, AddressTerms terms, Optional<Epoch> leads) {
 
-        /** In a cluster whose leader keeps its lease as {@code leader} says. */
+        /** With timings that fit those of the leader lease. */
         public static Wish of(HostAddress address, LeaseTimings leader, boolean quorum, Optional<Epoch> leads) {
             return new Wish(address, AddressTerms.beside(leader, quorum), leads);
         }
     }
 
-    /** The address that this node has a claim to. */
+    /** The address for which this host holds the lease. */
     private record Held(HostAddress address, AddressClaim claim) {
 
         boolean fits(Wish wanted) {
@@ -81,9 +81,9 @@ public final class AddressKeeper implements AutoCloseable {
     }
 
     /**
-     * Begins to work; there is no address yet.
+     * Starts the thread, without an address.
      *
-     * @param key by which one node at a time has the address
+     * @param key the key in etcd that gives the address to one host at a time
      */
     public AddressKeeper(InstanceId self, AddressKey key, Ticker ticker, Troubles troubles) {
         this.self = self.value();
@@ -99,13 +99,13 @@ public final class AddressKeeper implements AutoCloseable {
         proofs.observe(facts, nowNanos);
     }
 
-    /** This is wanted from now on; returns at once. */
+    /** Replaces the desired state; returns at once. */
     public void consider(Wish now) {
         now.leads().ifPresent(epoch -> proofs.acquired(epoch, ticker.nanos()));
         tell(Optional.of(now));
     }
 
-    /** No address is wanted any more, whoever leads; returns at once. */
+    /** Removes the address, whichever member is primary; returns at once. */
     public void withdraw() {
         tell(Optional.empty());
     }
@@ -132,7 +132,7 @@ public final class AddressKeeper implements AutoCloseable {
         }
     }
 
-    /** Does what is due, and says when to come back; with the next wish when that is zero. */
+    /** Does what is due, and returns the pause until the next step; zero waits for the next update. */
     private Duration step() throws InterruptedException {
         if (held.isPresent()) {
             return wish.filter(held.get()::fits).isPresent() ? renew(held.get()) : giveUp(held.get());
@@ -180,7 +180,7 @@ public final class AddressKeeper implements AutoCloseable {
                         "lost the lease on virtual IP {}", last.address().spec().address());
                 yield giveUp(last);
             }
-            // It may stay as long as the claim is sure to last, and goes by itself then.
+            // The address stays until the lease would expire, and the kernel removes it then.
             case SILENT -> {
                 show(last);
                 yield AGAIN;
@@ -188,7 +188,7 @@ public final class AddressKeeper implements AutoCloseable {
         };
     }
 
-    /** The address is refreshed while etcd does not answer, for as long as the claim allows. */
+    /** The address is refreshed while etcd does not answer, for as long as the lease allows. */
     private Outcome renewal(Held last) throws InterruptedException {
         var outcome = new AtomicReference<>(Outcome.SILENT);
         var renewal = Thread.ofVirtual()
@@ -269,7 +269,7 @@ public final class AddressKeeper implements AutoCloseable {
         return true;
     }
 
-    /** It takes seconds, and the claim has to be renewed meanwhile. */
+    /** That takes seconds, and the lease has to be renewed meanwhile. */
     private void announce(HostAddress address) {
         Thread.ofVirtual()
                 .name("announce")
@@ -305,7 +305,7 @@ public final class AddressKeeper implements AutoCloseable {
         return complaint.isEmpty();
     }
 
-    /** Ends the keeping. The address goes when its lifetime is over, unless the next agent is there before. */
+    /** Stops the thread. The address expires with its lifetime, unless the next agent refreshes it first. */
     @Override
     public void close() {
         thread.interrupt();

@@ -8,8 +8,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Both sides of the rule that keeps the virtual IP without etcd (ADR 18): the holder counts its hold from its last proof of authority, and a
- * successor counts it from a moment after which no such proof can have been sent. Times are monotonic nanoseconds.
+ * Both sides of the rule that keeps the virtual IP without etcd (ADR 18). A proof is a heartbeat write or failsafe
+ * request that has extended the write deadline. The holder counts its hold from its last proof, and a successor from a
+ * moment after which no proof can have been sent. Times are monotonic nanoseconds.
  */
 final class AddressProofs {
 
@@ -53,7 +54,10 @@ final class AddressProofs {
         }
     }
 
-    /** The claim that etcd has confirmed, extended by the last proof if that is of the epoch and the terms which the key states. */
+    /**
+     * The lease that etcd has confirmed, extended by the last proof if that has the epoch and the timings which the key
+     * states.
+     */
     synchronized AddressClaim extended(AddressClaim written) {
         var record = written.record();
         return facts.filter(now -> now.held().equals(Optional.of(record.epoch()))

@@ -4,25 +4,30 @@ import io.matriarch.protocol.agent.LeaseTimings;
 import java.time.Duration;
 
 /**
- * How the claim to the virtual address is kept.
+ * The timings of the lease on the virtual IP.
  *
- * @param hold how long after a renewal was sent the address may still be there: so long the next leader waits
+ * @param hold how long the address may stay after a renewal was sent; the next primary waits that long
  * @param renewEvery how often it is renewed
  */
 public record AddressTerms(Duration hold, Duration renewEvery) {
 
     /**
-     * In quorum mode another leads a second after a host is lost, and waits for the rest of this. It leaves the address on its host for a second
-     * and a half without an answer from etcd or a heartbeat write, which is as long as etcd needs to elect a leader.
+     * In quorum mode a successor is promoted a second after a host is lost, and waits for the rest of this hold. The
+     * address stays on its host for 1.5 s without an answer from etcd or a heartbeat write, which is as long as etcd
+     * needs to elect a leader.
      */
     private static final AddressTerms SHORTEST = new AddressTerms(Duration.ofMillis(2_800), Duration.ofMillis(300));
 
-    /** For how long after a write of the key proofs of authority may replace the next. It is part of the key's format, and longer than any hold. */
+    /**
+     * For how long after a write of the key proofs may replace the next write. It is part of the key's format, and
+     * longer than any hold.
+     */
     static final Duration WITHOUT_ETCD = Duration.ofHours(1);
 
     /**
-     * Given how the leader's lease is kept. In async mode nobody leads before that is over, and then nobody shall wait for the address: it is renewed
-     * apart from the lease, so it may have been later than that by a renewal, and may last shorter by two.
+     * The timings that fit the leader lease. In async mode no successor is promoted before that expires, and it should
+     * not wait for the address then. The two leases are renewed separately, so this one may be one renewal later, and
+     * is shorter by two.
      */
     static AddressTerms beside(LeaseTimings leader, boolean quorum) {
         var hold = leader.ttl().minus(leader.renewEvery().multipliedBy(2));

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Which programs shall run around an instance, and how: follows from the situation alone. */
+/** Derives the sidecars that should run beside an instance, with their configuration. Pure. */
 public final class Entourage {
 
     private Entourage() {}

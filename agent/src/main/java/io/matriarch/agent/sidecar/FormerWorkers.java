@@ -8,10 +8,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Processes of HAProxy that have handed their ports on, and end with their last client. They check no server any more, so their clients
- * would stay with one that is down; orders do not reach them, but the process above them does.
+ * HAProxy's workers from before a reload, which exit with their last client. They run no health checks, so their
+ * clients would stay with a server that is down. Only the master process can send them commands.
  *
- * @see <a href="https://docs.haproxy.org/2.6/management.html#9.4">HAProxy's management guide on the master's commands</a>
+ * @see <a href="https://docs.haproxy.org/2.6/management.html#9.4">HAProxy's management guide on the master's
+ *     commands</a>
  */
 final class FormerWorkers {
 
@@ -19,7 +20,7 @@ final class FormerWorkers {
 
     private final Path master;
 
-    /** Of the HAProxy that takes commands for its processes at this socket. */
+    /** Of the HAProxy with that master socket. */
     FormerWorkers(Path master) {
         this.master = master;
     }

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * HAProxy: opens the ports of the services on this node, and asks the agents of all members who serves. So a change of leader needs no
- * new configuration; only who is a mere backup follows from who leads.
+ * HAProxy's configuration. It opens the ports of the services on this host and checks the agents of all members. So a
+ * change of primary needs no new configuration, except for which servers are backups.
  *
  * @see <a href="https://docs.haproxy.org/2.6/configuration.html">HAProxy's configuration manual</a>
  */
@@ -95,7 +95,7 @@ final class Haproxy {
         var configuration = new Haproxy(situation, balancer, quietFilter, admitted).configuration();
         var roots = https(situation).map(TlsConfig::trustedPem);
         roots.ifPresent(pem -> files.put(ROOTS, pem));
-        // Whoever has taken it over says so.
+        // A process that has loaded this configuration shows the description.
         var description = "configuration %08x".formatted((configuration + roots.orElse("")).hashCode());
         files.put("haproxy.cfg", configuration + "\nglobal\n    description " + description + "\n");
         files.put(STATE_FILE, statesAtFirst(situation));
@@ -125,8 +125,8 @@ final class Haproxy {
     }
 
     /**
-     * Who leads the agent knows before the checks do: no connection goes to one that led a moment ago, and where only replicas serve none
-     * goes to one that leads now. The checks go on, and have the last word. In a standby cluster they are the only ones to speak, for
+     * The agent knows the primary before the checks do. These commands keep new connections from the former primary,
+     * and those of a replica service from the new one. Later checks override them. A standby cluster gets none, because
      * its leader accepts no writes.
      */
     static List<String> orders(Situation situation) {
@@ -140,7 +140,7 @@ final class Haproxy {
 
     private static Stream<String> orders(Situation situation, ServiceSpec service, InstanceId leader) {
         if (ServiceMembers.isForReplicasAlone(service)) {
-            // Also where it is no member any more: the process that is to take over the new configuration has it still.
+            // Also for a primary that is no longer a member, because the running process still has that server.
             return Stream.of(order(situation, service, leader, "down"));
         }
         if (!ServiceMembers.ASKS_WHO_LEADS.contains(service.check())) {
@@ -156,7 +156,7 @@ final class Haproxy {
         return "set server %s/%s health %s".formatted(name(situation, service), member, health);
     }
 
-    /** Where it matters whether a server leads, none is taken for one that serves only because it was not asked yet. */
+    /** Where the role of a server matters, it starts as down instead of getting clients before its first check. */
     private static String statesAtFirst(Situation situation) {
         var config = situation.config();
         return ServerStates.of(services(situation).stream()
@@ -172,7 +172,10 @@ final class Haproxy {
                                 participant.weight()))));
     }
 
-    /** Where each server is. The ports are part of what is handed on, and count for more there than in the configuration. */
+    /**
+     * Sets the address and ports of each server. The server state file has the ports too, and overrides the
+     * configuration.
+     */
     private static List<String> destinations(Situation situation) {
         var config = situation.config();
         var destinations = new ArrayList<String>();
@@ -193,7 +196,10 @@ final class Haproxy {
                 .toList();
     }
 
-    /** The port of the poolers that lead to the leader, where a service ends there: whoever is connected to one may stay. */
+    /**
+     * The port of the poolers that lead to the primary, if the service ends there. Their sessions survive a change of
+     * primary.
+     */
     static Optional<Integer> leaderPort(Situation situation, ServiceSpec service) {
         return situation
                 .config()
@@ -226,7 +232,7 @@ final class Haproxy {
         section(
                 "defaults",
                 "load-server-state-from-file global",
-                // Whom the first one does not let in the next one does, long before a check has said so.
+                // A connection that one server refuses goes to the next, long before a check has failed.
                 "option redispatch 1",
                 "retries 3",
                 // Nothing ends a session that is still being connected to a lost primary before this does.
@@ -334,7 +340,7 @@ final class Haproxy {
             lines.add("    http-check disable-on-404");
         }
         if (!ServiceMembers.ASKS_WHO_LEADS.contains(service.check())) {
-            // There is another to go to, and a host that is lost does not refuse.
+            // Another server can take the client, and a lost host sends no reset.
             lines.add("    timeout connect 500ms");
         }
         for (var participant : ServiceMembers.of(service, config.members(), situation.leader())) {
@@ -469,7 +475,7 @@ final class Haproxy {
                 .toList();
     }
 
-    /** Whether it ends at poolers: whoever is connected to one may stay while its server is away. */
+    /** Whether the service ends at poolers, whose sessions can stay while their server is away. */
     static boolean isPooled(Situation situation, ServiceSpec service) {
         return situation
                 .config()

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 /**
  * What a PgBouncer connects to, and the sizes of its pools.
  *
- * <p>When its host becomes the leader, the queries that it has passed on to another pooler come back as new clients. They need a free
- * connection, or both poolers wait for each other. So the limits grow with each step towards the server.
+ * <p>When its host becomes primary, the queries that it has passed on to another pooler come back as new clients. They
+ * need a free connection, or both poolers wait for each other. So the limits grow with each step towards the server.
  */
 enum Hop {
     MEMBER(6),

@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * An address that this host has for a while. The kernel takes it away when its lifetime is over, whatever has become of whoever added
- * it: killed, frozen or starved.
+ * An IP address with a lifetime on this host. The kernel removes it when that ends, even if the agent is killed, frozen
+ * or starved.
  *
- * @param prefix what comes before each command: how to become root, or where the network is
- * @param own the node's own address: where it is, the other one is added
+ * @param prefix put before each command, to become root or to enter a network namespace
+ * @param own the host's own address, whose interface gets the virtual IP
  */
 public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddress own) {
 
@@ -29,8 +29,8 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
     private static final Pattern INTERFACE = Pattern.compile("^\\d+: ([^ ]+) ");
 
     /**
-     * Runs a command unless the machine has run for longer than so many hundredths of a second. Whoever asks for it may be frozen before it
-     * begins, and go on when another host has the address.
+     * Runs a command unless the uptime exceeds a limit in hundredths of a second. The caller may be frozen before the
+     * command starts, and continue when another host has the address.
      */
     private static final String IN_TIME =
             "read -r up _ </proc/uptime; [ \"${up%.*}${up#*.}\" -le \"$0\" ] || exit 75; exec \"$@\"";
@@ -42,7 +42,7 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
         prefix = List.copyOf(prefix);
     }
 
-    /** On this host; the account of the database needs sudo for it. */
+    /** On this host. The database's OS user needs sudo for it. */
     public static HostAddress of(VirtualAddressSpec spec, NodeAddress own) {
         var root = "root".equals(System.getProperty("user.name"));
         return new HostAddress(root ? List.of() : List.of("sudo", "-n"), spec, own);
@@ -56,19 +56,17 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
                 .orElse(this);
     }
 
-    /** How adding the address went. */
+    /** The result of adding the address. */
     sealed interface Kept {
-        /** It is there. */
         record There() implements Kept {}
 
-        /** It was not done, as it would have stayed for too long. */
+        /** Not added, because it would have outlasted its lease. */
         record TooLate() implements Kept {}
 
-        /** It could not be done. */
         record Failed(String why) implements Kept {}
     }
 
-    /** Adds the address, or lets it last for so much longer. */
+    /** Adds the address, or renews its lifetime. */
     Kept keep(Stay stay, Ticker ticker) {
         var seconds = String.valueOf(stay.lifetime().toSeconds());
         var device = findInterface();
@@ -103,7 +101,7 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
         return String.valueOf(uptime + (nanos - ticker.nanos()) / HUNDREDTH.toNanos());
     }
 
-    /** Tells the neighbours where the address is now: they would go on with what they knew. */
+    /** Sends gratuitous ARP, or the neighbours would keep using the previous host. */
     Optional<String> announce() {
         return findInterface()
                 .filter(device -> !device.equals("lo"))
@@ -119,7 +117,7 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
                         spec.address().value())));
     }
 
-    /** Takes the address away, if it is there. */
+    /** Removes the address, if this host has it. */
     Optional<String> drop() {
         if (spec.networkInterface().isPresent()) {
             return dropFrom(spec.networkInterface().get());

@@ -34,14 +34,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * PgBouncer, twice. One leads to the PostgreSQL of its own node. The other leads to the leader, whoever that is: services that want the
- * leader end there, so its clients stay where they are when another takes over, and wait for a moment.
+ * The configuration of a host's two PgBouncers. One leads to the local PostgreSQL, the other to the current primary.
+ * Services for the primary end at the second, so their clients stay connected through a change of primary and only wait
+ * a moment.
  *
  * @see <a href="https://www.pgbouncer.org/config.html">PgBouncer's configuration</a>
  */
 final class Pgbouncer {
 
-    /** The one that leads to the PostgreSQL of its own node. */
+    /** The one that leads to the local PostgreSQL. */
     static final String OWN = "pgbouncer";
 
     static final String OF_LEADER = "pgbouncer-leader";
@@ -54,7 +55,7 @@ final class Pgbouncer {
     static final int MAX_CLIENTS = 20_000;
     private static final int MAX_PEER_ID = 16_383;
     static final int INHERITED = -1;
-    /** Who belongs to one of these may see the statistics of PostgreSQL, and so those of its pooler. */
+    /** Members of these roles may see PostgreSQL's statistics, and so also its pooler's. */
     private static final List<RoleName> WATCHERS = List.of(new RoleName("pg_monitor"), new RoleName("dbrole_admin"));
 
     private final Situation situation;
@@ -99,12 +100,12 @@ final class Pgbouncer {
         return Optional.empty();
     }
 
-    /** Where one takes commands, below its directory. */
+    /** The console's socket in the pooler's directory. */
     static String socket(int port) {
         return ".s.PGSQL." + port;
     }
 
-    /** While its server is away clients wait instead of being turned away: a crashed one is back within a second. */
+    /** While the server is away, clients wait instead of being refused: a crashed server is back within a second. */
     private Sidecar toOwnServer() {
         var self = Optional.of(situation.config().instance());
         var isWithdrawn = Member.statusIn(situation.config()).isPresent();
@@ -125,7 +126,7 @@ final class Pgbouncer {
         return List.of(waits ? "PAUSE" : RESUME);
     }
 
-    /** Where its own server leads, and stops, all clients of the leader wait, also those who come through poolers of other nodes. */
+    /** While the local primary stops, all of its clients wait, also those that come through other hosts' poolers. */
     private Sidecar toLeader() {
         var self = Optional.of(situation.config().instance());
         var waits = situation.betweenLeaders()
@@ -176,8 +177,8 @@ final class Pgbouncer {
     }
 
     /**
-     * The way to a server: the unix socket to the one on this node, and to another the pooler that can hold its clients. None to one that
-     * has been removed.
+     * The unix socket of the local server, or another member's pooler, which can hold the clients. Empty for a removed
+     * member.
      */
     private Optional<String> connection(InstanceId server, int poolerPort) {
         var config = situation.config();
@@ -273,7 +274,7 @@ final class Pgbouncer {
         var config = situation.config();
         settings.put("listen_addr", listenAddresses());
         settings.put("listen_port", String.valueOf(port));
-        // At the virtual address HAProxy has that port, also when this one listens everywhere.
+        // At the virtual IP HAProxy has that port, also when PgBouncer listens on all addresses.
         settings.put("so_reuseport", "1");
         settings.put("unix_socket_dir", ".");
         settings.put("unix_socket_mode", "0700");
@@ -296,11 +297,12 @@ final class Pgbouncer {
         settings.put("listen_backlog", "4096");
         settings.put("max_prepared_statements", "200");
         settings.put("reserve_pool_timeout", "1");
-        // Drivers send it with every connection; it changes how numbers look, and only in versions long gone.
+        // Drivers send it with every connection. It only changes the format of numbers, and only in unsupported
+        // versions.
         var ignored = new LinkedHashSet<>(List.of("extra_float_digits"));
         config.settings().value(NamedSetting.POOLER_IGNORED).ifPresent(ignored::addAll);
         settings.put("ignore_startup_parameters", String.join(", ", ignored));
-        // Whoever lost its server has the next one as soon as there is one.
+        // A pool that has lost its server connects to the next one as soon as that is up.
         settings.put("server_login_retry", "0.1");
         // Sessions have to outlast RECONNECT, and a reload, at which older versions retire all connections with TLS.
         settings.put("server_fast_close", "0");
@@ -314,7 +316,7 @@ final class Pgbouncer {
         return settings;
     }
 
-    /** Where the PostgreSQL of this node listens, too. */
+    /** The addresses on which the local PostgreSQL listens too. */
     private String listenAddresses() {
         var config = situation.config();
         return config.settings()
@@ -331,7 +333,10 @@ final class Pgbouncer {
                 .filter(PoolerSpec::canBeNamed);
     }
 
-    /** As they are declared: it has to prove to PostgreSQL that it knows them, which a hash does where both have the same. */
+    /**
+     * The passwords as they are declared, because PgBouncer has to log in to PostgreSQL with them. A hash works if both
+     * have the same.
+     */
     private String users() {
         var passwords = new TreeMap<>(situation.config().rolePasswords());
         passwords

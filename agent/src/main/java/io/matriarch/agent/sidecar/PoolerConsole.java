@@ -23,13 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * PgBouncer's console: takes commands like {@code PAUSE} by PostgreSQL's protocol, of which this speaks as much as that needs.
+ * A client for PgBouncer's console, with as much of PostgreSQL's protocol as commands like {@code PAUSE} need.
  *
  * @see <a href="https://www.postgresql.org/docs/15/protocol-message-formats.html">Message formats</a>
  */
 final class PoolerConsole {
 
-    /** Who may give commands, through the unix socket only, without a password. */
+    /** May log in only through the unix socket, without a password. */
     static final String USER = HostAccess.CONSOLE_USER;
 
     /** Closes each server connection when its client gives it back. */
@@ -39,7 +39,10 @@ final class PoolerConsole {
     private static final int PROTOCOL_3 = 3 << 16;
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
 
-    /** PAUSE answers when all transactions have ended, and holds without an answer too: one long transaction holds up nobody. */
+    /**
+     * PAUSE answers when all transactions have ended, but is in force before that. So one long transaction blocks no
+     * caller.
+     */
     private static final Duration PAUSE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration SERVER_LOGINS = Duration.ofMillis(250);
@@ -56,7 +59,7 @@ final class PoolerConsole {
     }
 
     /**
-     * Gives the commands one after the other. That one changes nothing, for it is paused already, is no failure.
+     * Runs the commands in order. A command without effect, such as a second PAUSE, is no failure.
      *
      * @param commands of which only the last may be {@code PAUSE}
      * @throws SocketTimeoutException if it is unknown whether all have taken effect
@@ -187,7 +190,7 @@ final class PoolerConsole {
     /** Rows as they come in. */
     private static final class Table {
 
-        /** Between the names of columns: what else is said of each. */
+        /** The bytes of a column's description after its name. */
         private static final int REST_OF_COLUMN = 18;
 
         private final List<String> columns = new ArrayList<>();
@@ -257,7 +260,7 @@ final class PoolerConsole {
         }
     }
 
-    /** Reads messages until it takes the next command; false when that takes too long. */
+    /** Reads messages up to ReadyForQuery; false after the deadline. */
     private boolean awaitReady(SocketChannel channel, Deadline deadline, Table answer) throws IOException {
         while (true) {
             var head = read(channel, 1 + Integer.BYTES, deadline);

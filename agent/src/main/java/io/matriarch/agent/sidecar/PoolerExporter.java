@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Answers Prometheus for the poolers of this node: asks their consoles each time. Never holds up whoever calls it. */
+/** Serves the metrics of this host's poolers, from their consoles at each scrape. It never blocks its caller. */
 public final class PoolerExporter implements AutoCloseable {
 
     private static final String NAME = "the metrics port of PgBouncer";
@@ -41,7 +41,7 @@ public final class PoolerExporter implements AutoCloseable {
         this.nextTry = waiting.deadline(Duration.ZERO);
     }
 
-    /** From now on it is so. For one thread. */
+    /** Applies that configuration. For one thread. */
     public void consider(AgentConfig config) {
         var around = config.settings().around();
         var wanted = around.metrics()

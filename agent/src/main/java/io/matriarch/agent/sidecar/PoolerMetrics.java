@@ -6,14 +6,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the consoles of the poolers say, for Prometheus, by the names of the best-known exporter. Debian's own exporter does not get on
- * with its PgBouncer: it looks for columns that are gone since version 1.8.
+ * The poolers' statistics under the names of Prometheus' pgbouncer_exporter. Debian's own exporter fails with Debian's
+ * PgBouncer, because it reads columns that were removed after version 1.8.
  *
  * @see <a href="https://www.pgbouncer.org/usage.html#show-commands">the columns</a>
  */
 final class PoolerMetrics {
 
-    /** What the console is asked. */
     static final List<String> QUESTIONS = List.of("SHOW POOLS", "SHOW STATS", "SHOW DATABASES");
 
     private static final double MICROSECONDS = 1e-6;
@@ -59,7 +58,7 @@ final class PoolerMetrics {
             gauge("paused", "databases_paused", "1 if the database is paused, 0 otherwise"));
 
     /**
-     * A column as Prometheus has it.
+     * The metric for a column.
      *
      * @param scale from its unit to that of the metric
      */
@@ -98,7 +97,7 @@ final class PoolerMetrics {
         return value == Math.rint(value) ? String.valueOf((long) value) : String.valueOf(value);
     }
 
-    /** A pool belongs to a user of a database; a database says so itself, and calls the one behind it by that name too. */
+    /** In SHOW DATABASES the pooled database is in the column "name", and "database" is the one behind it. */
     private static SortedMap<String, String> labels(String pooler, SortedMap<String, String> row) {
         var labels = new TreeMap<String, String>();
         labels.put("database", row.getOrDefault("name", row.getOrDefault("database", "")));

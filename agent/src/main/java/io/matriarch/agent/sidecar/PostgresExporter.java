@@ -145,7 +145,7 @@ final class PostgresExporter {
                 PROGRAM, listenFlag(config, port), "--extend.query-path=" + QUERIES_FILE, "--no-collector.database"));
         var files = new TreeMap<String, String>();
         // Only the driver reads this file. The exporter itself exits on a password with a space, and logs that
-        // password. Anybody can name another server in /probe, so the line matches only this one's socket.
+        // password. Any caller can name another server in /probe, so the line matches only this one's socket.
         files.put(
                 PASSWORD_FILE,
                 Stream.of(

@@ -4,8 +4,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What HAProxy knows of its servers, in the form in which it says it and takes it over when it starts. Of a server that is not in there it
- * believes that it serves, until a check has said otherwise.
+ * HAProxy's server state file, which {@code show servers state} prints and a new process loads. A server that is not in
+ * it counts as up until a check fails.
  *
  * @see <a href="https://docs.haproxy.org/2.6/management.html#9.3-show%20servers%20state">HAProxy's management guide</a>
  */
@@ -15,19 +15,19 @@ final class ServerStates {
 
     private ServerStates() {}
 
-    /** All that is known when there are no more than these servers. */
+    /** A file with those lines. */
     static String of(Stream<String> servers) {
         return servers.collect(Collectors.joining("", VERSION, ""));
     }
 
-    /** A server that gets nobody before its checks have passed, or somebody who knows has called it up. */
+    /** The line of a server that gets no clients until its checks pass or the agent marks it up. */
     static String down(String service, String server, String address, int port, int checkPort, int weight) {
-        // Numbers of service and server are for those without names; 6 are checks that are configured and enabled.
+        // The ids of backend and server are used only without names; check state 6 means configured and enabled.
         return "0 %s 0 %s %s 0 0 %d %d 0 1 0 0 6 0 0 0 - %d - 0 %d - - 0\n"
                 .formatted(service, server, address, weight, weight, port, checkPort);
     }
 
-    /** {@code known}, and of the servers that it does not speak of what {@code assumed} says. */
+    /** The lines of {@code known}, and those of {@code assumed} for the servers that it lacks. */
     static String complete(String known, String assumed) {
         var spokenOf = known.lines().map(ServerStates::server).collect(Collectors.toSet());
         return of(Stream.concat(

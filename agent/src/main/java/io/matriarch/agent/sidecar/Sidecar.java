@@ -17,16 +17,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A program beside PostgreSQL as it shall run now. It works in a directory of its own, which holds its files.
+ * The desired state of a program that runs beside PostgreSQL. It works in a directory of its own, which holds its
+ * files.
  *
  * @param name also that of its directory
  * @param debianPackage what to install where the program is missing; empty for a program that the inventory names
- * @param command it and its arguments, in the foreground; a path that is not absolute is below its directory
- * @param files text by name; may hold secrets, and nobody else can read them
- * @param check a command that exits with 0 when the files will do, run where they lie before they are taken; empty for none
- * @param reload how it takes over files that have changed
- * @param probe how to see that it still does its work
- * @param orders what it is told while it runs, each time that this changes; it needs a socket for that
+ * @param command the program and its arguments, to run in the foreground; a relative path is in its directory
+ * @param files text by file name; they may hold secrets, so only their owner can read them
+ * @param check a command that validates the files before they are put in place, and exits with 0 if they are valid;
+ *     empty for none
+ * @param reload how it loads changed files
+ * @param probe how to check that it still responds
+ * @param orders commands for its socket, which are sent whenever they change
  */
 @Withers
 public record Sidecar(
@@ -58,7 +60,7 @@ public record Sidecar(
         check = List.copyOf(check);
     }
 
-    /** How a running program takes over files that have changed. */
+    /** How a running program loads changed files. */
     public sealed interface Reload {
 
         /** It is stopped and started again. */
@@ -68,14 +70,14 @@ public record Sidecar(
         record Signal(String name) implements Reload {}
 
         /**
-         * It is sent a signal, and what it knows is handed on to the process that takes over.
+         * HAProxy's way: a signal starts a new worker, which loads the state of the old one from a file.
          *
-         * @param socket where it takes commands, below its directory
-         * @param master where it takes commands for processes that have handed on, too
-         * @param corrections commands that come before the question: what it knows and the changed files say otherwise
-         * @param question the command whose answer is handed on
-         * @param keptIn the file in which the next process looks for it; what that says of more servers counts for them
-         * @param served how it shows that the changed files are what it goes by
+         * @param socket the admin socket in its directory
+         * @param master the master socket, which also reaches old workers
+         * @param corrections commands that align the running state with the changed files before it is saved
+         * @param question the command that prints the state
+         * @param keptIn the file that the next worker loads; its lines for further servers are kept
+         * @param served shows that the changed files are in force
          */
         record Dialogue(
                 String socket,
@@ -93,35 +95,38 @@ public record Sidecar(
         }
 
         /**
-         * It is told so on its console, which speaks PostgreSQL's protocol, and its orders after that.
+         * PgBouncer's way: commands on its console, followed by the sidecar's orders.
          *
-         * @param listens the addresses that it listens on, from its start to its end
+         * @param listens its listen addresses, which only a restart can change
          */
         record Console(String socket, String listens) implements Reload {}
     }
 
-    /** A command, and a line that is in its answer when what is to be proven holds. */
+    /** A command, and a line that its answer has to contain. */
     public record Proof(String question, String line) {}
 
     /**
-     * A question that the program answers with anything at all while it is well.
+     * A request to which a healthy program sends any response.
      *
      * @param question what is sent after connecting; one character, one byte
      */
     public record Probe(String address, int port, String question) {
 
-        /** Answered by whatever speaks HTTP. */
+        /** For any HTTP server. */
         public static Probe http(String address, int port, String path) {
             return new Probe(address, port, "GET %s HTTP/1.0\r\n\r\n".formatted(path));
         }
 
-        /** Answered by whatever speaks PostgreSQL's protocol: whether it takes GSSAPI encryption. An offer of TLS that is left unused would be logged. */
+        /**
+         * A GSSENCRequest, which any server of PostgreSQL's protocol answers. An SSLRequest without a handshake would
+         * be logged.
+         */
         public static Probe postgres(String address, int port) {
             return new Probe(address, port, "\0\0\0\10\4\322\26\60");
         }
     }
 
-    /** Tells one configuration from another; nothing of it can be read from that. */
+    /** A digest of the configuration, which reveals none of its secrets. */
     String fingerprint() {
         return digest(command.toString() + files);
     }
@@ -144,7 +149,6 @@ public record Sidecar(
         return List.copyOf(endpoints);
     }
 
-    /** The same before it has been told anything. */
     Sidecar untold() {
         return withOrders(List.of());
     }
@@ -171,7 +175,7 @@ public record Sidecar(
                 && !(other.reload instanceof Reload.Console && !other.reload.equals(reload));
     }
 
-    /** Whether it takes over changed files while it runs. */
+    /** Whether it loads changed files without a restart. */
     boolean reloads() {
         return switch (reload) {
             case Reload.Restart _ -> false;

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps what runs around PostgreSQL on this node as the situation wants it. It renders files in the calling thread. */
+/** Keeps this host's sidecars in their desired state. It renders their files in the calling thread. */
 public final class SidecarKeeper implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SidecarKeeper.class);
@@ -79,7 +79,7 @@ public final class SidecarKeeper implements AutoCloseable {
 
     /**
      * @param home each sidecar has a directory of its own in there
-     * @param account whose programs they are
+     * @param account the OS user that runs them
      */
     public SidecarKeeper(Home home, OsAccount account, Waiting waiting, Troubles troubles) {
         this.directory = home.directory();
@@ -160,7 +160,7 @@ public final class SidecarKeeper implements AutoCloseable {
                 redirect();
             });
         }
-        // One that is promoted as the last resort has to serve at once.
+        // A member that is promoted as the last resort has to serve at once.
         var self = Optional.of(next.config().instance());
         if (isDrained(before)
                 && !isDrained(next)
@@ -174,7 +174,7 @@ public final class SidecarKeeper implements AutoCloseable {
         return Member.statusIn(now.config()).equals(Optional.of(MemberStatus.STOPPED));
     }
 
-    /** One that is reachable keeps its sessions, because its pooler passes them on. */
+    /** A replaced primary that is reachable keeps its sessions, because its pooler passes them on. */
     private void checkReplacedPrimary(Situation now) {
         var config = now.config();
         var port = config.settings()
@@ -397,8 +397,8 @@ public final class SidecarKeeper implements AutoCloseable {
     }
 
     /**
-     * Lets the poolers finish what is under way before the server stops that they lead to: returns when those are paused that shall be,
-     * and after {@code patience} whatever they do.
+     * Lets the poolers finish their transactions before the server stops. Returns when those that should pause have
+     * paused, or after the timeout.
      */
     public void settle(Duration patience) {
         var deadline = waiting.deadline(patience);
@@ -434,7 +434,7 @@ public final class SidecarKeeper implements AutoCloseable {
         });
     }
 
-    /** What a former agent has started, wanted or not. */
+    /** The sidecars that a previous agent has started, wanted or not. */
     private List<String> leftBehind() {
         var names = new ArrayList<String>();
         try (var entries = Files.newDirectoryStream(directory, SidecarProcess::isLeft)) {
@@ -451,7 +451,7 @@ public final class SidecarKeeper implements AutoCloseable {
                 last.config(), last.leader(), false, Optional.empty(), true, Optional.empty(), Optional.empty())));
     }
 
-    /** Ends the keeping. What runs goes on for the next agent, unless the instance rests: then all of it is stopped first. */
+    /** Stops supervising. The sidecars keep running for the next agent, unless the instance is to stay stopped. */
     @Override
     public void close() {
         List<SidecarWorker> left;

@@ -39,8 +39,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The process of one sidecar and the files it works with. It lives on when its agent ends; the next agent finds it by a note in its
- * directory.
+ * The process of one sidecar, and its files. It outlives its agent; the next agent finds it by the file {@code process}
+ * in its directory.
  */
 final class SidecarProcess {
 
@@ -57,7 +57,7 @@ final class SidecarProcess {
     private static final String RELOADING = "reloading";
 
     private static final int LAST_WORDS = 300;
-    /** HAProxy is also alarmed when no server of a service is up, which is no fault of its own. */
+    /** HAProxy also logs an alert when no server of a service is up, which is not its own failure. */
     private static final Pattern REASON =
             Pattern.compile("(alert|error|fatal)(?!.*no server available)", Pattern.CASE_INSENSITIVE);
 
@@ -92,8 +92,8 @@ final class SidecarProcess {
     }
 
     /**
-     * Finds the process that a former agent has started. One that it had no time to make a note of is ended: nobody knows what it runs with,
-     * and it has the port that the next one needs.
+     * Finds the process that a previous agent has started. One that was not recorded is killed: its configuration is
+     * unknown, and it holds the port.
      *
      * @return the fingerprint of the configuration that it runs with; empty when there is none
      */
@@ -133,7 +133,7 @@ final class SidecarProcess {
     /**
      * Puts the files in place, unless the program's own check refuses them.
      *
-     * @return its complaint
+     * @return why the check has rejected them
      */
     Optional<String> prepare(Sidecar sidecar) throws IOException {
         var candidate = home.resolve(CANDIDATE);
@@ -153,7 +153,7 @@ final class SidecarProcess {
             }
         }
         for (var file : files.entrySet()) {
-            // Each takes time while clients wait.
+            // Each write takes time while clients wait.
             if (!isInPlace(file.getKey(), file.getValue())) {
                 replace(file.getKey(), file.getValue());
             }
@@ -228,7 +228,7 @@ final class SidecarProcess {
     }
 
     void start(Sidecar sidecar) throws IOException {
-        // In a session of its own: what ends the agent does not end it.
+        // In a session of its own, so that signals to the agent's session do not reach it.
         var command = new ArrayList<>(List.of("setsid"));
         command.addAll(found(sidecar.command()));
         var builder = new ProcessBuilder(account.command(command))
@@ -250,7 +250,7 @@ final class SidecarProcess {
 
     private void note(String fingerprint) throws IOException {
         if (process.isPresent()) {
-            // The next agent terminates a process that has no note.
+            // The next agent terminates a process that is not recorded.
             replace(
                     "process",
                     "%d %d %s%n".formatted(process.get().pid(), process.get().startedTicks(), fingerprint));
@@ -258,7 +258,7 @@ final class SidecarProcess {
     }
 
     /**
-     * Tells the running process its orders, when it has a socket for them; false when it does not listen.
+     * Sends the sidecar's orders, if it has a socket for them; false when it does not listen.
      *
      * @throws SocketTimeoutException when it listens and does not answer
      */
@@ -319,9 +319,9 @@ final class SidecarProcess {
     }
 
     /**
-     * Lets the running process take over the files that were put in place, and tells it its orders.
+     * Makes the running process load the files that were put in place, and sends its orders.
      *
-     * @return why it goes on as before, where that can be seen
+     * @return why it keeps its previous configuration, if that can be seen
      */
     Optional<String> reload(Sidecar sidecar) throws IOException {
         switch (sidecar.reload()) {
@@ -329,7 +329,7 @@ final class SidecarProcess {
             case Reload.Signal(var signal) -> signal(signal);
             case Reload.Console pooler -> reloadPooler(sidecar, console(pooler));
             case Reload.Dialogue dialogue -> {
-                // What it is told now is part of what it hands on.
+                // These commands change the state that the next worker loads.
                 for (var correction : dialogue.corrections()) {
                     HaproxySocket.ask(home.resolve(dialogue.socket()), correction);
                 }
@@ -348,7 +348,7 @@ final class SidecarProcess {
                 if (!shows(dialogue)) {
                     return Optional.of(reason(said(said)));
                 }
-                // Of what is new it could not be told before.
+                // The previous worker did not know the new servers.
                 tell(sidecar);
             }
         }
@@ -433,7 +433,7 @@ final class SidecarProcess {
         }
     }
 
-    /** Whether the changed files are what it goes by: its next process may not get the ports, and the former one goes on then. */
+    /** Whether the changed files are in force. If the new worker cannot bind its ports, the old one goes on. */
     private boolean shows(Reload.Dialogue dialogue) {
         try {
             return HaproxySocket.ask(home.resolve(dialogue.socket()), dialogue.served().question())
@@ -449,7 +449,7 @@ final class SidecarProcess {
                 .run(List.of("/bin/sh", "-c", "kill -s " + signal + " " + running.pid()), CHECK_PATIENCE));
     }
 
-    /** Ends it and all that it has started, by force after a while; returns when none is left. */
+    /** Stops the process and its children, with SIGKILL after a timeout; returns when none is left. */
     void stop() throws IOException {
         var running = process.flatMap(found -> ProcessHandle.of(found.pid()));
         running.ifPresent(ProcessHandle::destroy);
@@ -471,7 +471,7 @@ final class SidecarProcess {
         }
     }
 
-    /** Whether neither it is left nor anybody it has started. */
+    /** Whether the process and all its children have exited. */
     boolean isGone() {
         return !isAlive() && all().isEmpty();
     }
@@ -500,12 +500,11 @@ final class SidecarProcess {
         }
     }
 
-    /** The end of what it has said. */
     String lastWords() {
         return lastWords(said(0));
     }
 
-    /** What it has said after so many bytes of its log. */
+    /** The log after its first {@code before} bytes. */
     private String said(long before) {
         try (var log = Files.newInputStream(log())) {
             log.skipNBytes(before);
@@ -519,7 +518,7 @@ final class SidecarProcess {
         return home.resolve(name + ".log");
     }
 
-    /** The first line that sounds like a reason, for what follows is mostly that it has failed. */
+    /** The first line with an error, because the later ones mostly say only that it has failed. */
     private static String reason(String text) {
         return text.lines()
                 .filter(line -> REASON.matcher(line).find())

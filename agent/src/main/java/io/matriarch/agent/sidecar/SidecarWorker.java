@@ -18,11 +18,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps one sidecar as it shall be, on a thread of its own: carries out what {@link Upkeep} says. */
+/** Keeps one sidecar in its desired state, on a thread of its own, by the decisions of {@link Upkeep}. */
 final class SidecarWorker implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SidecarWorker.class);
-    /** One that has just been started does not listen yet. */
+    /** The pause before commands are sent again to a process that does not listen yet. */
     private static final Duration LISTENS = Duration.ofMillis(50);
 
     private static final Duration BETWEEN_PORT_CHECKS = Upkeep.BETWEEN_PROBES.multipliedBy(5);
@@ -67,7 +67,7 @@ final class SidecarWorker implements Runnable {
         this.upkeep = Upkeep.begun(ticker.nanos());
     }
 
-    /** From now on it shall be so; empty to have it stopped. */
+    /** Replaces the desired state; empty stops the sidecar. */
     void want(Optional<Sidecar> sidecar) {
         wishes.add(sidecar);
         wakeups.release();
@@ -179,7 +179,7 @@ final class SidecarWorker implements Runnable {
         return !suspended && upkeep.next(wanted, true, ticker.nanos()) == Move.TELL;
     }
 
-    /** Whether it has taken over all of {@code sidecar} and was told its orders, or does not run. */
+    /** Whether the process has loaded {@code sidecar} and got its orders, or does not run. */
     boolean isAt(Sidecar sidecar) {
         var taken = upkeep.taken();
         return taken.isEmpty() || taken.get().equals(sidecar);
@@ -190,7 +190,7 @@ final class SidecarWorker implements Runnable {
         return upkeep.taken();
     }
 
-    /** Whether it is as it shall be, for whoever waits for its end. */
+    /** Whether no process is left and no update is pending. */
     boolean isStopped() {
         return wishes.isEmpty() && process.isGone();
     }

@@ -7,12 +7,12 @@ import io.matriarch.protocol.spec.UpstreamSpec;
 import java.util.Optional;
 
 /**
- * What an agent knows that matters to the programs around PostgreSQL.
+ * The part of the agent's state that the sidecars depend on.
  *
- * @param leader who leads and accepts writes; whoever did last, while that is open; empty before there was one
- * @param betweenLeaders whether the leader has stopped or is about to, and nobody has taken its place yet
- * @param serverAway whether the server here has ended, or starts, and may be back in a moment; empty when that cannot be told
- * @param retired whether the instance is to rest: nothing runs around it then
+ * @param leader the primary that accepts writes, or the last one during a change; empty before the first
+ * @param betweenLeaders whether the primary has stopped or is stopping, and no successor accepts writes yet
+ * @param serverAway whether the local server has stopped or is starting, and may be back in a moment; empty if unknown
+ * @param retired whether the instance is to stay stopped, so that no sidecar runs
  * @param otherSite the pooler to which a standby leader passes the primary's clients
  * @param succession present until the next primary is known to accept writes
  */
@@ -36,7 +36,7 @@ public record Situation(
         this(config, leader, betweenLeaders, serverAway, retired, otherSite, Optional.empty());
     }
 
-    /** What nobody knows now is still as it was: who leads, and whether the server is away. */
+    /** Takes an unknown primary, and an unknown state of the server, from {@code before}. */
     public Situation orAsBefore(Situation before) {
         return new Situation(
                 config,

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** What is wrong around PostgreSQL, by who says so. For any thread. */
+/** The current health conditions of the sidecars and other side features, by subject. Thread-safe. */
 public final class Troubles {
 
     private static final Logger LOG = LoggerFactory.getLogger(Troubles.class);

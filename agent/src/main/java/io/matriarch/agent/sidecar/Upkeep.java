@@ -5,16 +5,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a keeper remembers of one sidecar, and what it does next. Pure; times are monotonic nanoseconds.
+ * The state of one sidecar, and the rule for its next move. Pure; times are monotonic nanoseconds.
  *
- * @param taken the configuration that the running process has taken over
- * @param refused the last one that its own check did not accept, or that it could not take over
- * @param failures ends, refusals and silences since it was last well for a while
+ * @param taken the configuration that the running process has loaded
+ * @param refused the last configuration that its check has rejected, or that it could not load
+ * @param failures exits, rejections and silences since it was last stable
  * @param notBeforeNanos when the next try may be made
  * @param sinceNanos when the process was started
- * @param silences how many questions in a row were not answered; the last one that counts comes after {@link #LONGEST_SILENCE}
+ * @param silences how many probes in a row got no answer; the last one that counts comes after {@link #LONGEST_SILENCE}
  * @param silentSinceNanos when the first of them timed out
- * @param trouble what is wrong, for people
+ * @param trouble the message of its health condition
  */
 @Withers
 record Upkeep(
@@ -35,7 +35,7 @@ record Upkeep(
 
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
     private static final int MOST_DOUBLINGS = 5;
-    /** Having run for so long makes up for all failures before. */
+    /** After so much uptime earlier failures no longer count. */
     private static final Duration WELL = Duration.ofMinutes(1);
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
@@ -48,9 +48,9 @@ record Upkeep(
     enum Move {
         NOTHING,
         START,
-        /** Tell it the wanted orders. */
+        /** Send the wanted orders. */
         TELL,
-        /** Let it take over the wanted configuration without a restart. */
+        /** Load the wanted configuration without a restart. */
         RELOAD,
         /** Stop it; it is started again when that is due. */
         STOP
@@ -89,7 +89,7 @@ record Upkeep(
         return silences > 0 || trouble.isPresent() || sinceProbeNanos >= BETWEEN_PROBES.toNanos();
     }
 
-    /** Whether only a probe, an exit or another wish can lead to a move. */
+    /** Whether only a probe, an exit or a new desired state can lead to a move. */
     boolean isSettled(Optional<Sidecar> wanted) {
         return taken.equals(wanted) && silences == 0 && trouble.isEmpty();
     }
@@ -99,12 +99,12 @@ record Upkeep(
         return nowNanos - Math.floorMod(nowNanos, BETWEEN_PROBES.toNanos());
     }
 
-    /** It runs with this configuration: started just now, or found so. */
+    /** It runs with this configuration, after a start or an adoption. */
     Upkeep running(Sidecar sidecar, long nowNanos) {
         return with().taken(Optional.of(sidecar)).refused(Optional.empty()).sinceNanos(nowNanos).silences(0).build();
     }
 
-    /** It has taken over another configuration, or other orders. */
+    /** It has loaded another configuration, or got other orders. */
     Upkeep following(Sidecar sidecar) {
         return with().taken(Optional.of(sidecar))
                 .refused(Optional.empty())
@@ -112,12 +112,12 @@ record Upkeep(
                 .build();
     }
 
-    /** Its own check does not accept this configuration; one that runs goes on with the former. */
+    /** Its check has rejected this configuration; a running process keeps the previous one. */
     Upkeep refusing(Sidecar sidecar, String why, long nowNanos) {
         return without(sidecar, "%s rejects its configuration: %s".formatted(sidecar, why), nowNanos);
     }
 
-    /** It was to take over this configuration, and goes on with the former: it may lack a port that somebody else has. */
+    /** The reload has failed, for example because a port is in use, and it keeps the previous configuration. */
     Upkeep staying(Sidecar sidecar, String why, long nowNanos) {
         return without(sidecar, "%s keeps its previous configuration: %s".formatted(sidecar, why), nowNanos);
     }
@@ -131,7 +131,7 @@ record Upkeep(
         return withTrouble(Optional.of(why));
     }
 
-    /** It could not be started, or has ended by itself. */
+    /** It could not be started, or has exited. */
     Upkeep failed(String why, long nowNanos) {
         return new Upkeep(
                 Optional.empty(),
@@ -144,14 +144,14 @@ record Upkeep(
                 Optional.of(why));
     }
 
-    /** It was stopped, for it shall not run or run otherwise; or for its silence, which is a failure like an end. */
+    /** It was stopped. A stop for its silence counts as a failure. */
     Upkeep stopped(long nowNanos) {
         return silences >= MOST_SILENCES
                 ? failed(trouble.orElse("no response"), nowNanos)
                 : with().taken(Optional.empty()).silences(0).build();
     }
 
-    /** It has answered a question, or has nobody to ask; what it refused matters only while that is wanted. */
+    /** It has answered a probe, or has none. A rejected configuration is reported only while it is still wanted. */
     Upkeep well(Optional<Sidecar> wanted, long nowNanos) {
         var refusal =
                 refused.filter(sidecar -> wanted.filter(sidecar::isConfiguredAs).isPresent());
@@ -159,7 +159,7 @@ record Upkeep(
         return with().refused(refusal).failures(forgiven ? 0 : failures).silences(0).trouble(refusal.isPresent() ? trouble : Optional.empty()).build();
     }
 
-    /** It has not answered. Once is no trouble yet: one that has just been started may not listen so soon. */
+    /** It has not answered. The first time is not reported, because a new process may not listen yet. */
     Upkeep silent(Sidecar sidecar, long nowNanos) {
         var since = silences == 0 ? nowNanos : silentSinceNanos;
         return with().silences(Math.min(

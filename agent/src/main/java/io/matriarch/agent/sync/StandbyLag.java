@@ -41,7 +41,7 @@ public record StandbyLag(
 
     private static final long FORGET_DROPS_AFTER = Duration.ofMinutes(10).toNanos();
 
-    /** After a longer gap between polls the primary itself may have stood still, which is no standby's lag. */
+    /** After a longer gap between polls the primary itself may have stalled, which is no standby's lag. */
     private static final long LONGEST_GAP = Duration.ofSeconds(1).toNanos();
 
     record Position(long at, Lsn end) {}

@@ -44,7 +44,7 @@ public final class CertificateWatch implements AutoCloseable {
      * Begins at once, on a thread of its own.
      *
      * @param configs the present configuration; empty while PostgreSQL is not running
-     * @param trouble hears of a certificate that is not valid now
+     * @param trouble is told of a certificate that is not valid now
      */
     public CertificateWatch(
             Supplier<Optional<AgentConfig>> configs,

@@ -18,7 +18,10 @@ public record AdmittedNetworks(List<Range> ranges) {
     private static final List<String> EVERYWHERE = List.of("0.0.0.0/0", "::/0");
     private static final String ALL = "all";
 
-    /** A network without the parts in which earlier rules reject all whom it admits. Each is an address with a prefix length. */
+    /**
+     * A network, less the parts in which earlier rules reject every role that it admits. Each is an address with a
+     * prefix length.
+     */
     public record Range(String network, List<String> except) {
         public Range {
             except = List.copyOf(except);

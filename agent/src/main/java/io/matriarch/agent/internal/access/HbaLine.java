@@ -10,8 +10,8 @@ import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
 /**
- * One line of pg_hba.conf, and whom it matches. An adopted file can take names or lines from other files. Those are not read: such a line
- * matches no role if it admits, and every role if it restricts.
+ * One line of pg_hba.conf, and the logins that it matches. An adopted file can take names or lines from other files.
+ * Those are not read: such a line matches no role if it admits, and every role if it restricts.
  *
  * @param databases as they are written, with their quotes
  * @param users the same

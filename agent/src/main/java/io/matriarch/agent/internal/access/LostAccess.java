@@ -19,7 +19,7 @@ public final class LostAccess {
 
     private LostAccess() {}
 
-    /** For people, each with what it loses where that is not everything. */
+    /** Their names for a message, each with what it loses if that is not everything. */
     public static SortedSet<String> of(RuleFiles files, ClusterSettings settings, RoleCatalog catalog) {
         var lost = new TreeSet<String>();
         if (settings.around().pooler().isEmpty()) {

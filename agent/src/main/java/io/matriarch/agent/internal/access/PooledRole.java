@@ -31,7 +31,7 @@ public record PooledRole(String name, List<String> groups, boolean locked, List<
         return !group.isEmpty() && (name.equals(group) || groups.contains(group));
     }
 
-    /** For people. */
+    /** Its name in messages. */
     String label() {
         if (!name.isEmpty()) {
             return name;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.postgresql.util.PasswordUtil;
 
-/** The passwords that Pigsty's templates come with. Everybody knows them. */
+/** The passwords that are published in Pigsty's templates. */
 public final class PublishedPasswords {
     /** The subject of the agent's condition. */
     public static final String SUBJECT = "published passwords";
@@ -46,7 +46,7 @@ public final class PublishedPasswords {
                         .isPresent();
     }
 
-    /** For {@code risk}: whom they let into a running cluster. */
+    /** For {@code risk}: the accounts of a running cluster that have one. */
     public static Optional<String> inForce(AgentConfig config) {
         var system = Stream.of(config.postgresPassword(), config.replicationPassword())
                 .filter(PublishedPasswords::include)

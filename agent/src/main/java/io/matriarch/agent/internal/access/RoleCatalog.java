@@ -37,7 +37,7 @@ public record RoleCatalog(String mark, boolean settled, List<PooledRole> roles, 
         return new RoleCatalog(mark, false, unlocked.toList(), List.of());
     }
 
-    /** Whether the next reading may admit somebody again, or contradict a declaration for the first time. */
+    /** Whether the next reading may unlock a role, or contradict a declaration for the first time. */
     boolean needsReadingSoon() {
         return !settled || !otherPassword.isEmpty() || roles.stream().anyMatch(PooledRole::locked);
     }

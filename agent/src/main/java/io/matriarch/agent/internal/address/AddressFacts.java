@@ -7,10 +7,10 @@ import java.util.Optional;
 /**
  * What one state of the agent says about who may have the virtual IP. Times are monotonic nanoseconds.
  *
- * @param quorum whether heartbeat writes may prove its authority
+ * @param quorum whether heartbeat writes may extend its write deadline
  * @param held the epoch whose leader key it has acquired
  * @param provenUntilNanos the write deadline that heartbeat writes or failsafe acknowledgements give it in that epoch
- * @param alone whether it is the only member, and has authority
+ * @param alone whether it is the only member, and its write deadline has not passed
  * @param acknowledgedNanos when it acknowledged the failsafe request that binds it
  */
 public record AddressFacts(

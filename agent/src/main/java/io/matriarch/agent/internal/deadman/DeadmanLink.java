@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to the deadman: tells it what was said last, and starts another one when it is gone, or does not answer. Nobody waits for
- * that: who wants to know hears what is acknowledged.
+ * The connection to the watchdog process. It sends the latest order, and replaces a watchdog that has exited or does
+ * not answer. Callers do not wait; a listener gets the acknowledgements.
  */
 public final class DeadmanLink implements Guardian {
 
@@ -34,7 +34,7 @@ public final class DeadmanLink implements Guardian {
     private static final Duration BETWEEN_CALLS = Duration.ofMillis(20);
     private static final Duration BETWEEN_STARTS = Duration.ofMillis(500);
 
-    /** A connection whose greeting has been heard. */
+    /** A connection on which the greeting was read. */
     private record Line(Wire wire, Wire.Greeting greeting) {}
 
     private final DeadmanProcess process;
@@ -46,14 +46,14 @@ public final class DeadmanLink implements Guardian {
     // All that follows is guarded by this.
     private Optional<Line> line = Optional.empty();
     private Order told = new Order(0, new Vigil.Rest(), Optional.empty());
-    /** Whichever acknowledges an order from this on guards the vigil of now. */
+    /** An acknowledgement of this order or a later one shows that the watchdog is armed for the current server. */
     private long vigilBegan;
 
     private long sent;
     private long unansweredSinceNanos;
     private long acknowledged;
 
-    /** The deadline that the deadman has acknowledged last. */
+    /** The deadline that the watchdog has acknowledged last. */
     private Optional<Long> guardedUntil = Optional.empty();
 
     /** The order that froze the server, until the thaw is certain. A replacement starts with it, or would never send SIGCONT. */
@@ -78,7 +78,7 @@ public final class DeadmanLink implements Guardian {
                 () -> LOG.info("no watchdog process is running"));
         var vigil = found.map(there -> there.greeting().vigil()).orElse(new Vigil.Unwatched());
         synchronized (this) {
-            // If it dies before this agent has seen anything, the next one is told the same.
+            // If the watchdog dies before this agent's first order, its replacement gets the same deadline.
             told = new Order(1, found.isPresent() ? vigil : new Vigil.Rest(), Optional.empty());
             found.ifPresent(this::connected);
         }
@@ -131,7 +131,7 @@ public final class DeadmanLink implements Guardian {
                 Thread.currentThread().interrupt();
                 return;
             } catch (RuntimeException broken) {
-                // No descriptor left, say: without a next attempt PostgreSQL could never be writable again.
+                // For example, no descriptor is left. Without another attempt PostgreSQL could never be writable again.
                 LOG.error(
                         "cannot keep the watchdog process running: a primary is killed at its write deadline", broken);
                 waiting.until(waiting.deadline(BETWEEN_STARTS), BETWEEN_CALLS, this::isClosed);
@@ -139,14 +139,14 @@ public final class DeadmanLink implements Guardian {
         }
     }
 
-    /** The next order to send, over a line that is there; empty at the end. */
+    /** Waits for a connection and an order to send; empty once this is closed. */
     private Optional<Order> next() throws InterruptedException {
         while (true) {
             synchronized (this) {
                 if (closed) {
                     return Optional.empty();
                 }
-                // Orders to one that is stopped would fill its socket, and block this thread.
+                // Orders to a stopped watchdog would fill its socket, and block this thread.
                 if (line.isPresent() && sent < told.number() && !isUnansweredFor(ANSWER_PATIENCE.toNanos())) {
                     return Optional.of(told);
                 }
@@ -173,7 +173,7 @@ public final class DeadmanLink implements Guardian {
         }
     }
 
-    /** A deadman that is only slow is left alone for three quarters of the time that its deadline leaves; the rest is for its replacement. */
+    /** A slow watchdog gets three quarters of the time until its deadline; the rest is for its replacement. */
     private long answerPatienceNanos() {
         long spare = guardedUntil
                 .map(until -> (until - unansweredSinceNanos) / 4 * 3)
@@ -255,7 +255,7 @@ public final class DeadmanLink implements Guardian {
         return call(process.socket(), patience.of(ANSWER_PATIENCE));
     }
 
-    /** Connects; empty when nobody is there who says what a deadman says. */
+    /** Empty if no process answers with a watchdog's greeting. */
     private static Optional<Line> call(Path socket, Duration timeout) {
         SocketChannel channel;
         try {
@@ -286,7 +286,7 @@ public final class DeadmanLink implements Guardian {
         return Optional.empty();
     }
 
-    // The line
+    // The connection
 
     private void connected(Line there) {
         if (closed) {

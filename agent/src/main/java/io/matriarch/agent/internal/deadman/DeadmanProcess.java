@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How the deadman of one instance is started and ended.
+ * Starts and kills the watchdog process of one instance.
  *
  * @param socket where it listens
  * @param data the data directory
@@ -34,14 +34,14 @@ public record DeadmanProcess(Path socket, Path data, Path agent) {
     /**
      * Starts one in a session of its own.
      *
-     * @param vigil what it shall do until it is told something else
+     * @param vigil the deadline that it enforces until its first order
      */
     public void start(List<String> program, String vigil) throws IOException {
         var command = new ArrayList<>(List.of("setsid"));
         command.addAll(program);
         command.addAll(List.of(socket.toString(), data.toString(), vigil));
         var builder = new ProcessBuilder(command)
-                // Below where its agent works: who looks for all that belongs to this instance finds it.
+                // Inside the instance's directory, where a search for the instance's processes finds it.
                 .directory(agent().toFile())
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
@@ -52,7 +52,8 @@ public record DeadmanProcess(Path socket, Path data, Path agent) {
     }
 
     /**
-     * Kills all there are, frozen ones too: one that wakes up later would keep to a deadline of long ago.
+     * Kills every watchdog of this instance, also a stopped one, which would enforce an old deadline when it is
+     * continued.
      *
      * @return false when one is left
      */
@@ -64,7 +65,7 @@ public record DeadmanProcess(Path socket, Path data, Path agent) {
         });
     }
 
-    /** Those who wait to be reaped have no command line any more. */
+    /** Zombies have no command line, and are left out. */
     private List<Long> all() {
         try (var processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             var found = new ArrayList<Long>();

@@ -4,12 +4,12 @@ import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 
 /**
- * With what is replaced when it takes too long. On a host that has more to do than it can, everything takes too long, and a successor would
- * have to do it all again: so whoever comes soon after a predecessor that was given up gets twice its time. For one thread at a time.
+ * A timeout that doubles whenever a process is replaced soon after the previous one. On an overloaded host everything
+ * is slow, and each replacement has to start from the beginning. For one thread at a time.
  */
 final class GrowingPatience {
 
-    /** After that the host is taken to be well again. */
+    /** After that the host counts as healthy again. */
     static final Duration SOON = Duration.ofMinutes(1);
 
     private static final int MOST_TIMES_DOUBLED = 3;
@@ -22,7 +22,7 @@ final class GrowingPatience {
         this.ticker = ticker;
     }
 
-    /** It was not enough, and somebody was given up. */
+    /** A process has timed out and is replaced. */
     void lost() {
         var now = ticker.nanos();
         var soon = doubled >= 0 && now - lostNanos < SOON.toNanos();
@@ -30,7 +30,7 @@ final class GrowingPatience {
         lostNanos = now;
     }
 
-    /** What {@code usual} has become. */
+    /** The current timeout in place of {@code usual}. */
     Duration of(Duration usual) {
         return usual.multipliedBy(1L << Math.max(0, doubled));
     }

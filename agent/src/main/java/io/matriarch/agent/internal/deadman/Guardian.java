@@ -3,27 +3,28 @@ package io.matriarch.agent.internal.deadman;
 import io.matriarch.agent.deadman.Vigil;
 import java.util.function.LongConsumer;
 
-/** Who kills the server at the deadline when this agent cannot: the deadman, from a process of its own. */
+/** The agent's view of the watchdog process, which fences the server at its write deadline when the agent cannot. */
 public interface Guardian extends AutoCloseable {
 
     /**
-     * Begins to work with it; with another when there is none.
+     * Connects to the watchdog, and starts one if none runs.
      *
-     * @param acknowledged hears, from any thread, which deadline it keeps to, none of an earlier vigil
-     * @return what the predecessor of this agent told it last
+     * @param acknowledged gets, from any thread, each deadline that the watchdog enforces; none from before it was last
+     *     disarmed
+     * @return the previous agent's last order
      */
     Vigil begin(LongConsumer acknowledged);
 
-    /** What it has to do from now on. Returns at once. */
+    /** Replaces the deadline. Returns at once. */
     void tell(Vigil vigil);
 
-    /** It keeps the server frozen until then, beside its vigil. A past moment ends that freeze. Returns at once. */
+    /** Keeps the server frozen until then, whatever its deadline. A past moment ends that freeze. Returns at once. */
     void freezeUntil(long untilNanos);
 
     /** Whether a watchdog process is connected and has acknowledged a deadline that still applies. */
     boolean isGuarding();
 
-    /** This agent says nothing more; what was told holds. */
+    /** Disconnects. The last order stays in force. */
     @Override
     void close();
 }

@@ -26,7 +26,9 @@ final class WatchdogProgram {
     private static final int EXIT_USAGE = 64;
     private static final long TRIAL_SECONDS = 2;
 
-    /** What a JVM needs least with. It writes no file of its own either (UsePerfData): the disk may stall. */
+    /**
+     * The options for the smallest JVM. It also writes no file of its own (UsePerfData), because the disk may stall.
+     */
     private static final List<String> SMALL_JVM = List.of(
             "-Xms1m",
             "-Xmx8m",

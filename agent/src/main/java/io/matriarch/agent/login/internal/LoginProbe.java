@@ -48,7 +48,7 @@ public final class LoginProbe {
     private volatile boolean wasSuspended;
 
     private Optional<Deadline> killAt = Optional.empty();
-    /** The server that was given up since the last login. If its successor accepts none either, a restart is no remedy. */
+    /** The server that was killed since the last login. If the next one accepts none either, a restart is no remedy. */
     private Optional<Long> givenUp = Optional.empty();
 
     public LoginProbe(Home home, Ticker ticker, AccessWatch access, BiConsumer<String, Optional<String>> conditions) {

@@ -19,7 +19,7 @@ public sealed interface LoginResult {
     /** @param state the SQLSTATE */
     record Refused(String state, String message) implements LoginResult {}
 
-    /** Nobody listens, or the connection was closed without an error. */
+    /** Nothing listens, or the connection was closed without an error. */
     record Unreachable(String message) implements LoginResult {}
 
     record TimedOut() implements LoginResult {}

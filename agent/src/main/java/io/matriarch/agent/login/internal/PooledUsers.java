@@ -127,7 +127,7 @@ final class PooledUsers {
         return passwords;
     }
 
-    /** Who cannot log in, of those last read. Many users take several calls. */
+    /** Names the users of the last reading that cannot log in. Many users take several calls. */
     Optional<String> check(AgentConfig config) {
         checks.entrySet().removeIf(check -> !check.getValue().role().equals(roles.get(check.getKey())));
         var end = Deadline.in(ROUND, ticker);
