@@ -27,7 +27,7 @@ class AgentDeciderPropertiesTest {
         var world = new AgentWorld().attached();
         for (var i = 0; i < 60; i++) {
             happens(world, random);
-            // What is started under which authority, the world checks with every action.
+            // The world checks the write deadline at every action.
             if (world.isWritable()) {
                 assertThat(world.state.deadlineNanos()).isPresent();
                 assertThat(world.state.deadlineNanos().get() - world.now)

@@ -85,7 +85,7 @@ final class AgentWorld {
     Pledge onDisk;
     boolean diskWorks = true;
 
-    // The deadman
+    // The watchdog
     Vigil vigil = new Vigil.Unwatched();
     boolean deadmanAnswers = true;
     private long frozenUntil = now;
@@ -99,9 +99,9 @@ final class AgentWorld {
     Optional<StoredStandbys> standbys = Optional.empty();
     /** Whether it answers keepalives, too. */
     boolean renews = true;
-    /** Whether it says so when it has given somebody the key. */
+    /** Whether etcd answers after it has granted the key. */
     boolean saysWhoTookIt = true;
-    /** Whether it says so when somebody has given the key back. */
+    /** Whether etcd answers after the key was released. */
     boolean saysWhoGaveItBack = true;
     /** Whether other standbys are recorded when that is asked for. */
     boolean records = true;
@@ -374,7 +374,7 @@ final class AgentWorld {
         return this;
     }
 
-    /** The postmaster is killed by somebody. */
+    /** Another process kills the postmaster. */
     AgentWorld postmasterDies() {
         running = Optional.empty();
         disk = new DataDirectory.Present(

@@ -76,7 +76,7 @@ class CrashTest {
         assertThat(world.isWritable()).isTrue();
     }
 
-    /** A successor may have been chosen by where its WAL ended, and nobody could say so. */
+    /** A successor may have been chosen by the end of its WAL, without this agent learning of it. */
     @Test
     void saysInEtcdThatItLeadsOnBeforeItAcceptsWritesAgain() {
         var world = leader();

@@ -25,7 +25,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A leader with a real PostgreSQL, whose agent fails in every way; the deadman's own clock says when PostgreSQL has to die. */
+/** A real primary whose agent fails in every way; the watchdog's own clock says when it has to be fenced. */
 class DeadmanIT {
 
     /** What the margin of a lease has room for. */

@@ -75,7 +75,7 @@ class ErrandsTest {
         assertThat(world.report().heldEpoch()).isPresent();
     }
 
-    /** Whoever holds its clients back has to know before it stops. */
+    /** The poolers that hold its clients have to know before it stops. */
     @Test
     void aServerThatIsBeingStoppedCountsAsAwayAtOnce() {
         var world = leader().slow(ServerWork.Stop.class);

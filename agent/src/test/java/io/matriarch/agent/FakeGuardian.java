@@ -4,7 +4,7 @@ import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.internal.deadman.Guardian;
 import java.util.function.LongConsumer;
 
-/** A deadman that acknowledges at once, as long as it is there, and kills nobody. */
+/** A watchdog that acknowledges at once while it runs, and kills nothing. */
 final class FakeGuardian implements Guardian {
 
     volatile boolean there = true;

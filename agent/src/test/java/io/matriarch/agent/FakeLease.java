@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** An etcd in which nobody else lives. */
+/** An etcd without other clients. */
 final class FakeLease implements LeaderLease {
 
     final CopyOnWriteArrayList<Publication> publications = new CopyOnWriteArrayList<>();

@@ -54,7 +54,7 @@ final class FakePostgres implements PostgresServer {
         return running.filter(role -> role == ServerRole.PRIMARY).isPresent();
     }
 
-    /** The postmaster is killed by somebody. */
+    /** Another process kills the postmaster. */
     void dies() {
         synchronized (this) {
             running = Optional.empty();
