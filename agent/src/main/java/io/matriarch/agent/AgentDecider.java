@@ -11,7 +11,9 @@ import java.util.Set;
  * What an agent does next: a pure function of its state, one input and the time. It runs inside the agent and,
  * unchanged, inside the simulator.
  *
- * <p>The invariants: <ul>
+ * <p>The invariants:
+ *
+ * <ul>
  * <li>A1: a server that may accept writes is frozen or killed at its write deadline, whatever else is under way
  *     ({@link WriteDeadline}, {@link LeaseKeeping#fence}). It counts as stopped only when no process is left, and
  *     only then is the leader key released.

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A1: a server is writable only while authority lasts; and what a restarted agent may assume. */
+/** A1: a server is writable only until its write deadline; and what a restarted agent may assume. */
 class FencingTest {
 
     private static final Duration AUTHORITY =
@@ -110,7 +110,7 @@ class FencingTest {
         assertThat(world.running).isEmpty();
     }
 
-    /** Its disk stands still, and so does whoever looks. */
+    /** Its disk is stalled, and so is every poll. */
     @Test
     void doesNotSayThatAServerRunsThatItTriesToKill() {
         var world = leader();

@@ -49,7 +49,7 @@ class FollowingTest {
         assertThat(world.works()).endsWith("StartStandby", "DiscardReplaced", "Converge");
     }
 
-    /** Its last leader may be a standby by the time that nobody can tell it of the next one. */
+    /** Its last primary may have become a standby while the next one is unreachable. */
     @Test
     void streamsOnlyFromWhoLeadsUnlessItIsToldOfARelayOrOfALeaderThatCounts() {
         assertThat(AgentDecider.upstreamOf(of(follow(1))).onlyAsPrimary()).isTrue();
@@ -89,7 +89,7 @@ class FollowingTest {
         assertThat(world.settles().works()).containsExactly("Reconfigure", "Converge");
     }
 
-    /** A slot that somebody has streamed by keeps WAL until it is made anew. */
+    /** A slot that a standby has used retains WAL until it is created again. */
     @Test
     void bringsItsSlotsUpToDateWhenSomebodyStreamsFromItNoMore() {
         var world = new AgentWorld().attached().told(follow(1)).settles();
@@ -112,7 +112,7 @@ class FollowingTest {
         assertThat(world.works()).containsExactly("Converge");
     }
 
-    /** Somebody has promoted it by hand: it may have written what its leader lacks. */
+    /** It was promoted by hand, so it may have WAL that the primary lacks. */
     @Test
     void asksAnewWhetherItFitsAfterItAcceptedWrites() {
         var world = new AgentWorld().runningStandby().attached().fails(ServerWork.Follow.class);
@@ -326,7 +326,7 @@ class FollowingTest {
                 .doesNotContain("CheckFit");
     }
 
-    /** It has pledged epoch 2. */
+    /** It has detached in epoch 2. */
     private static AgentWorld cutOff() {
         return counted().told(new Assignment.Detach(new Epoch(2))).settles().forgetsActions();
     }

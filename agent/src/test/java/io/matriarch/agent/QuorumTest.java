@@ -127,7 +127,7 @@ class QuorumTest {
         assertThat(world.state.duty().isAt(ServerWork.Converge.class)).isTrue();
     }
 
-    /** It shall wait for nobody any more, and that was decided before another took over. */
+    /** Its assignment has the empty set, but is from before another member was promoted. */
     @Test
     void stopsWhenItFindsTheStandbysOfALaterLeaderOnRecord() {
         var world = settledLeader(ONE);
@@ -413,7 +413,7 @@ class QuorumTest {
         return world;
     }
 
-    /** A leader of epoch 2 that counts nobody but {@code standbys}. */
+    /** A primary of epoch 2 with the synchronous set {@code standbys}. */
     private static AgentWorld settledLeader(StandbySet standbys) {
         var world = new AgentWorld().runningStandby();
         world.links = standbys.standbys().stream()

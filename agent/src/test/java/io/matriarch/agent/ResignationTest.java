@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A leader that serves nobody, and to whom no orchestrator says anything. */
+/** An unavailable primary that no orchestrator reaches. */
 class ResignationTest {
 
     private static final Duration SOON = Duration.ofSeconds(19);
@@ -64,7 +64,7 @@ class ResignationTest {
         assertThat(world.holder).isEmpty();
     }
 
-    /** Somebody else may have it by then. */
+    /** Another member may have it by then. */
     @Test
     void startsNothingAfterItHasPerhapsGivenTheKeyBack() {
         world.saysWhoGaveItBack = false;

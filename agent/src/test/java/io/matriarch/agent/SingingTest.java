@@ -66,7 +66,7 @@ class SingingTest {
 
     @Test
     void nobodyVouchesWhileTheSetOfNobodyIsInForce() {
-        // Its standbys lag behind the barrier, so the set of nobody is not struck.
+        // Its standbys lag behind the barrier, so the empty set stays on record.
         var world = new AgentWorld().runningStandby();
         world.attached().told(leadCounting(2, ONE)).runs(Duration.ofSeconds(5));
         assertThat(world.standbys.orElseThrow().record().inForce()).contains(StandbySet.NONE);
@@ -234,7 +234,7 @@ class SingingTest {
         assertThat(world.report().ailment()).isEmpty();
     }
 
-    /** A leader of epoch 2 that counts nobody but one standby. */
+    /** A primary of epoch 2 with one synchronous standby. */
     private static AgentWorld counting() {
         var world = new AgentWorld().runningStandby();
         world.links = List.of(link(OTHER, 2, 1000));

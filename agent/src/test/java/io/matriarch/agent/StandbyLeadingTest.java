@@ -75,7 +75,7 @@ class StandbyLeadingTest {
         assertThat(world.holder).contains(AgentWorld.SELF.value());
     }
 
-    /** Nobody else would: it has no lease to lose, and what it would have to do next needs etcd. */
+    /** Nothing else would show it: it has no lease to lose, and its next step needs etcd. */
     @Test
     void saysThatEtcdDoesNotHearIt() {
         var world = new AgentWorld().attached().told(leadStandbys(1, true)).settles();

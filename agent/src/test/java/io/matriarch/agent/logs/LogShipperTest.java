@@ -178,7 +178,7 @@ class LogShipperTest {
                         .contains("promtail_dropped_entries_total{src=\"postgres\"} 0\n"));
     }
 
-    /** Nothing while nobody answers. */
+    /** Empty while the port does not answer. */
     private String metrics() {
         try (var stream = URI.create("http://127.0.0.1:%d/metrics".formatted(metricsPort))
                 .toURL()
@@ -227,7 +227,7 @@ class LogShipperTest {
         asserting(SOON, () -> assertThat(troubles).isEmpty());
     }
 
-    /** As promtail does. Whoever has the port there may be one, which is no trouble. */
+    /** As promtail does. The process that has the port may be one, which is no problem. */
     @Test
     void tellsOfLogsThatAreSentNowhere() throws IOException {
         var nowhere = config(Periphery.NONE.withMetrics(

@@ -75,7 +75,7 @@ class AnswersTest {
                 new TreeMap<>());
     }
 
-    /** Etcd does not answer, and nobody knows since when PostgreSQL runs. */
+    /** etcd does not answer, and PostgreSQL's start time is unknown. */
     static final Inquiry NOBODY = inquiry(new TreeMap<>(), Optional.empty());
 
     private static Inquiry inquiry(SortedMap<String, String> keys, Optional<Instant> startedAt) {

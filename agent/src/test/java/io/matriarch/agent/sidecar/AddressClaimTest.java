@@ -65,7 +65,7 @@ class AddressClaimTest {
 
     /**
      * A host that keeps the address. Everything on its way takes as long as it likes: questions and answers get lost, and the agent is frozen
-     * between any two things that it does. Whenever the kernel is told to keep the address, nobody else may take it before it is gone for
+     * between any two things that it does. Whenever the kernel is told to keep the address, no other host may take it before it is gone for
      * certain, even if this was the last that was ever heard from here.
      */
     private static final class Holder {

@@ -191,7 +191,7 @@ class AddressKeeperIT {
     }
 
     /**
-     * Whoever leads next in quorum mode has not waited for the old leader's lease, and the address does not wait for a lease either: etcd ends
+     * A successor in quorum mode has not waited for the old primary's lease, and the address does not wait for a lease either: etcd ends
      * them late, and later still when it has been restarted or has another leader.
      */
     @ParameterizedTest

@@ -260,7 +260,7 @@ class SidecarKeeperIT {
                         .toList();
     }
 
-    /** Who answers behind the port of the service; empty when nobody does. */
+    /** The server that answers behind the port of the service; empty if none does. */
     private String reached() {
         return reached("127.7.5.11", SERVICE);
     }
@@ -366,7 +366,7 @@ class SidecarKeeperIT {
                         && isOnlyReached("pg-side-2", own, forReplicas, 10));
     }
 
-    /** False when nobody is; whoever else is fails the test. */
+    /** False if no server answers; the wrong server fails the test. */
     private static boolean isOnlyReached(String name, String address, int port, int times) {
         for (var i = 0; i < times; i++) {
             var reached = reached(address, port);
@@ -378,7 +378,7 @@ class SidecarKeeperIT {
         return true;
     }
 
-    /** One that hangs still has its port, and takes connections that nobody serves. */
+    /** One that hangs still has its port, and accepts connections that it never serves. */
     @Test
     void replacesWhatHangsAndSaysSo() {
         var around = situation(Optional.empty())
@@ -409,7 +409,7 @@ class SidecarKeeperIT {
         assertThat(reached()).isEqualTo("pg-side-1");
     }
 
-    /** It has to be told, and nobody waits for its answer for ever. */
+    /** It has to get its orders, and the wait for its answer has a timeout. */
     @Test
     void followsTheLeaderWithABalancerThatHangsAtThatMoment() {
         keeper.consider(situation(Optional.empty()));
