@@ -188,7 +188,7 @@ public record Sidecar(
         return name;
     }
 
-    /** Empty for any other program. */
+    /** The addresses that haproxy.cfg binds; empty for any other program. */
     private List<InetSocketAddress> haproxyBinds() {
         return BIND.matcher(files.getOrDefault("haproxy.cfg", ""))
                 .results()
