@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.directory.DataLayout;
 import io.matriarch.agent.postgres.internal.server.SuperuserSession;
 import io.matriarch.agent.postgres.internal.upgrade.UpgradeDirectories;
 import java.io.IOException;
@@ -30,22 +31,9 @@ public final class AgentSession {
             "local_preload_libraries=",
             "jit=off"));
 
-    private static final int FIRST_WITH_LOGIN_TRIGGERS = 17;
-
     private AgentSession() {}
 
     private static String options(List<String> settings) {
         return settings.stream().map(setting -> "-c " + setting).collect(Collectors.joining(" "));
-    }
-
-    /** Further options for the superuser that only the version of that data directory knows. */
-    public static String ofVersionIn(Path data) {
-        try {
-            return UpgradeDirectories.version(data).orElse(0) >= FIRST_WITH_LOGIN_TRIGGERS
-                    ? SuperuserSession.NO_LOGIN_TRIGGERS
-                    : "";
-        } catch (IOException unreadable) {
-            return "";
-        }
     }
 }

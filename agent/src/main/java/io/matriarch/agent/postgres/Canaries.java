@@ -43,7 +43,7 @@ final class Canaries implements AutoCloseable {
     private static Outcome commit(Connection connection, String waits, Optional<String> names) throws SQLException {
         try (var statement = connection.createStatement()) {
             statement.execute("SET synchronous_commit = " + waits + "; SET client_min_messages = warning");
-            if (names.isPresent() && !countedBy(statement).equals(names.get())) {
+            if (names.isPresent() && !Counting.waitsFor(connection).equals(names.get())) {
                 return new Outcome.Failed("synchronous_standby_names differs from the expected value");
             }
             statement.execute("SELECT pg_catalog.pg_logical_emit_message(true, 'matriarch', '')");
@@ -61,13 +61,6 @@ final class Canaries implements AutoCloseable {
     private static boolean isCanceledWait(SQLWarning warning) {
         return warning instanceof PSQLWarning sent
                 && "syncrep.c".equals(sent.getServerErrorMessage().getFile());
-    }
-
-    private static String countedBy(Statement statement) throws SQLException {
-        try (var row = statement.executeQuery("SHOW synchronous_standby_names")) {
-            row.next();
-            return row.getString(1);
-        }
     }
 
     @Override

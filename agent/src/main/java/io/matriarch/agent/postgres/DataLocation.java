@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.server.MountPoints;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.internal.directory.DataReplacement;
 import io.matriarch.agent.postgres.internal.server.Mounts;
@@ -50,7 +51,7 @@ public record DataLocation(Home home, Optional<String> problem) {
                     Optional.of("pg_data %s is not used: this instance keeps its data in %s".formatted(wanted, present))
                             .filter(_ -> !isDeclared));
         }
-        if (wanted.equals(usual.data()) && !Mounts.isMountPoint(wanted)) {
+        if (wanted.equals(usual.data()) && !MountPoints.isMountPoint(wanted)) {
             return link(usual, wanted);
         }
         try {

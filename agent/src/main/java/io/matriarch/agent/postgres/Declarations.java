@@ -96,7 +96,7 @@ final class Declarations {
         if (isPrimary && guard.isResumed(current)) {
             differences.check(current);
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     Outcome converge() {

@@ -68,7 +68,7 @@ final class DependencyWatch implements AutoCloseable {
             server.mounts.record();
             var problems = new ArrayList<>(new DataLayout(server.home.data(), server.files).problems());
             WalVolume.comingMove(server.home.data(), server.settings).ifPresent(problems::add);
-            return problems;
+            return List.copyOf(problems);
         } catch (IOException e) {
             return List.of(ServerFiles.describe(e));
         }

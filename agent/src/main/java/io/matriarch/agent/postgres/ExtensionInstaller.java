@@ -118,7 +118,7 @@ public final class ExtensionInstaller implements ExtensionSupply, AutoCloseable 
                             () -> Optional.of("no package provides %s for PostgreSQL %d".formatted(extension, major)))
                     .ifPresent(problems::add);
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     private Optional<String> find(String extension, int major) {

@@ -28,7 +28,7 @@ public final class Fitness {
     }
 
     /** A stretch of a timeline. */
-    private record Stretch(Timeline timeline, Lsn begin, Lsn end) {
+    public record Stretch(Timeline timeline, Lsn begin, Lsn end) {
         boolean beginsLike(Stretch other) {
             return timeline.equals(other.timeline) && begin.equals(other.begin);
         }
@@ -102,7 +102,8 @@ public final class Fitness {
         return common;
     }
 
-    private static List<Stretch> stretches(TimelineHistory history, Lsn end) {
+    /** The range of WAL on each timeline of that history, oldest first. */
+    public static List<Stretch> stretches(TimelineHistory history, Lsn end) {
         var stretches = new ArrayList<Stretch>();
         var begin = Lsn.ZERO;
         for (var ancestor : history.ancestors()) {

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.directory.DataLayout;
 import io.matriarch.agent.internal.access.AcceptedRules;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
@@ -206,7 +207,7 @@ final class Installation {
     boolean holdConsumers(ConsumerHold next, Waiting waiting) throws IOException {
         hold = next;
         var file = home.data().resolve("postgresql.conf");
-        var found = InheritedConfiguration.text(file);
+        var found = ServerFiles.text(file);
         // A standby's file is written without the lock, and gets the list with its promotion.
         if (isStandby() || next.filledIn(found).equals(found)) {
             return false;
@@ -219,7 +220,7 @@ final class Installation {
 
     boolean holdsConsumers() throws IOException {
         return !alterations().overridden().contains(ConsumerHold.PARAMETER)
-                && ConsumerHold.isIn(InheritedConfiguration.text(home.data().resolve("postgresql.conf")));
+                && ConsumerHold.isIn(ServerFiles.text(home.data().resolve("postgresql.conf")));
     }
 
     /** An editor may save a copy from before {@link #waitForInPause}. Returns whether the server has to read its configuration. */
@@ -283,7 +284,7 @@ final class Installation {
         var rules = AccessRules.of(
                 settings, account.name(), role instanceof StartAs.Primary || role instanceof StartAs.PromotedAtStart);
         checkpointer.configured(waitsFor);
-        var major = UpgradeDirectories.version(home.data()).orElse(0);
+        var major = DataLayout.majorVersion(home.data()).orElse(0);
         var rendered = ConsumerHold.addTo(
                 Configuration.respecting(alterations().overridden(), configuration.render(role)),
                 settings.cluster(),

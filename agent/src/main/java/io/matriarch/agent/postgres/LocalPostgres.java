@@ -110,7 +110,7 @@ public final class LocalPostgres implements PostgresServer {
         var files = server.files;
         var inspection = server.inspection;
         var pending = new PendingParameters();
-        slots = new UserSlots(home, files, installation, ticker);
+        slots = new UserSlots(home, files, installation::configuredRole, ticker);
         slotWatch = new SlotWatch(home, files, new WatchedServer(server, slots), server.newConnection(), ticker);
         wal = new OwnWal(
                 home.data(), new WalMark(home.directory().resolve("wal-position")), inspection, postmaster, waiting);

@@ -36,7 +36,7 @@ public final class Processes {
             if (open < 0 || close < open) {
                 throw new IllegalArgumentException("invalid process status line: " + line);
             }
-            var rest = line.substring(close + 2).split(" ", -1);
+            var rest = fieldsAfterName(line);
             return new Stat(
                     Long.parseLong(line.substring(0, open).strip()),
                     line.substring(open + 1, close),
@@ -113,5 +113,14 @@ public final class Processes {
         } catch (IOException | IllegalArgumentException gone) {
             return Optional.empty();
         }
+    }
+
+    /** The nice value in a line of {@code /proc/<pid>/stat}. */
+    public static int niceValue(String stat) {
+        return Integer.parseInt(fieldsAfterName(stat)[16]);
+    }
+
+    private static String[] fieldsAfterName(String stat) {
+        return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     }
 }

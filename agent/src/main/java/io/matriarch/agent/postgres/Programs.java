@@ -112,7 +112,7 @@ public record Programs(Path directory, int major) {
         } catch (IOException absent) {
             return List.of();
         }
-        return found;
+        return List.copyOf(found);
     }
 
     /** The programs in a bin directory, whose version its path or a sibling tells. */

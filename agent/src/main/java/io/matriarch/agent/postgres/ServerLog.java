@@ -44,7 +44,6 @@ public final class ServerLog {
     private static final Pattern KILLED = Pattern.compile(
             "[A-Za-z][A-Za-z ]{0,40}(?:\"[\\w ]{1,64}\" )?\\(PID \\d{1,10}\\) was terminated by signal \\d{1,2}(?:: [A-Za-z ]{1,40})?");
 
-    private static final String QUOTED = "FATAL: ";
 
     private final Path data;
     private final Path stderr;
@@ -111,16 +110,6 @@ public final class ServerLog {
         return Optional.empty();
     }
 
-    /** Whether the failure in a report is an error from PostgreSQL's log. */
-    public static boolean isQuoted(String failure) {
-        return failure.startsWith(QUOTED);
-    }
-
-    /** Whether the log of a failed start blames the data directory, rather than the configuration or the host. */
-    public static boolean showsFailedRecovery(String log) {
-        return log.contains("startup process (PID");
-    }
-
     /** Why recovery last could not read a record. */
     Optional<String> lastWalError() {
         var errors = files().flatMap(file -> UNREADABLE_WAL.matcher(tail(file)).results())
@@ -152,7 +141,7 @@ public final class ServerLog {
                 .map(message -> message.split("\n|\\\\n", 2)[0])
                 .filter(OF_THE_SERVER.asPredicate().and(wanted))
                 .reduce((_, later) -> later)
-                .map(message -> QUOTED + message.substring(0, Math.min(LONGEST, message.length())));
+                .map(message -> ServerErrors.QUOTED + message.substring(0, Math.min(LONGEST, message.length())));
     }
 
     private String tail(Path file) {

@@ -47,11 +47,17 @@ final class UserSlots implements AutoCloseable {
     private static final int MOST_DOUBLINGS = 8;
     private static final int FIRST_WITH_SLOT_SYNC = 170_000;
 
+    /** Reads the role that the data directory was last configured for. */
+    @FunctionalInterface
+    interface RoleSource {
+        StartAs configured() throws IOException;
+    }
+
     private record Source(Upstream upstream, ServerSettings settings, SlotCopies copies) {}
 
     private final Home home;
     private final ServerFiles files;
-    private final Installation installation;
+    private final RoleSource role;
     private final Ticker ticker;
     private final SlotLedger ledger;
 
@@ -67,10 +73,10 @@ final class UserSlots implements AutoCloseable {
     private SortedMap<String, String> unreadyAtPromotion = new TreeMap<>();
     private Deadline warnUntil;
 
-    UserSlots(Home home, ServerFiles files, Installation installation, Ticker ticker) {
+    UserSlots(Home home, ServerFiles files, RoleSource role, Ticker ticker) {
         this.home = home;
         this.files = files;
-        this.installation = installation;
+        this.role = role;
         this.ticker = ticker;
         ledger = new SlotLedger(home.directory().resolve("slots"), files);
         nextRound = Deadline.in(Duration.ZERO, ticker);
@@ -155,7 +161,7 @@ final class UserSlots implements AutoCloseable {
         Source used = null;
         try {
             // The slots of a standby cluster's upstream are another cluster's, unless the two can change places.
-            if (installation.configuredRole() instanceof StartAs.Standby(var upstream, var _)
+            if (role.configured() instanceof StartAs.Standby(var upstream, var _)
                     && (MemberSettings.isMember(settings, upstream)
                             || MemberSettings.isOtherSite(settings, upstream))) {
                 var from = sourceFor(upstream, settings);

@@ -166,7 +166,7 @@ class DependenciesIT {
             var primary = herd.member(1);
             var standby = herd.member(2);
             standby.execute("SELECT pg_wal_replay_pause()");
-            assertThat(StandbyLimits.needRestart(standby.report())).isFalse();
+            assertThat(ServerErrors.needRestart(standby.report())).isFalse();
             standby.execute("SELECT pg_wal_replay_resume()");
             for (var name : names) {
                 standby.execute("ALTER SYSTEM SET %s = 105".formatted(name));
@@ -178,7 +178,7 @@ class DependenciesIT {
                     "ALTER SYSTEM SET wal_level = minimal");
             standby.execute("ALTER SYSTEM SET hot_standby = off", "ALTER SYSTEM SET primary_conninfo = ''");
             restartPrimary(primary);
-            Eventually.within(Herd.LIMIT, () -> StandbyLimits.needRestart(standby.report()));
+            Eventually.within(Herd.LIMIT, () -> ServerErrors.needRestart(standby.report()));
             assertThat(standby.report().failure().orElseThrow()).contains(names);
             restartStandby(herd);
             assertThat(names)

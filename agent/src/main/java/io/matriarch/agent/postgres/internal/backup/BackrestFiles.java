@@ -45,7 +45,7 @@ public record BackrestFiles(Home home) {
 
     public static final String PUSH_SCRIPT = "archive-push.sh";
 
-    private static final String PUSH_SCRIPT_TEXT = resource(PUSH_SCRIPT);
+    private static final String PUSH_SCRIPT_TEXT = ServerFiles.resource(BackrestFiles.class, PUSH_SCRIPT);
 
     public Path directory() {
         return home.directory().resolve(PROGRAM);
@@ -176,13 +176,5 @@ public record BackrestFiles(Home home) {
 
     private static String stanza(ServerSettings settings) {
         return settings.instance().cluster().value();
-    }
-
-    private static String resource(String name) {
-        try (var in = Objects.requireNonNull(BackrestFiles.class.getResourceAsStream(name), name)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.backup;
 
+import io.matriarch.agent.postgres.internal.server.PlainJson;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
@@ -31,7 +32,6 @@ public final class BackrestRepository {
     static final String PATH = "repo1-path=";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String IO_TIMEOUT = "--io-timeout=15";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** A smaller backup.info can be written twice within the second that its time is given in. */
     private static final long CACHED_FROM_BYTES = 256 << 10;
@@ -126,7 +126,7 @@ public final class BackrestRepository {
 
     /** The entries of a directory, by name; a file is its own entry ".". */
     JsonNode list(String path) throws IOException {
-        return JSON.readTree(ask("--output=json", "repo-ls", path));
+        return PlainJson.MAPPER.readTree(ask("--output=json", "repo-ls", path));
     }
 
     /** A command that takes longer the more backups there are. */

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.backup;
 
+import com.google.common.hash.Hashing;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
@@ -86,14 +87,10 @@ public final class BackrestServer {
     }
 
     private static String key(List<Secret> secrets) {
-        try {
-            var digest = MessageDigest.getInstance("SHA-256");
-            secrets.forEach(secret -> digest.update((secret.value() + "\0").getBytes(StandardCharsets.UTF_8)));
-            var encoded = HexFormat.of().parseHex(KEY_HEADER + HexFormat.of().formatHex(digest.digest()));
-            return "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n"
-                    .formatted(Base64.getEncoder().encodeToString(encoded));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        var digest = Hashing.sha256().newHasher();
+        secrets.forEach(secret -> digest.putString(secret.value() + "\0", StandardCharsets.UTF_8));
+        var encoded = HexFormat.of().parseHex(KEY_HEADER + digest.hash());
+        return "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n"
+                .formatted(Base64.getEncoder().encodeToString(encoded));
     }
 }

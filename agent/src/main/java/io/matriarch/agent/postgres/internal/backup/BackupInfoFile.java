@@ -1,5 +1,7 @@
 package io.matriarch.agent.postgres.internal.backup;
 
+import com.google.common.hash.Hashing;
+import io.matriarch.agent.postgres.internal.server.PlainJson;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.postgres.internal.server.ShortLines;
@@ -23,7 +25,6 @@ import java.util.stream.Stream;
  */
 final class BackupInfoFile {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Enough for a chain of 100,000 backups. */
     private static final int LONGEST_LINE = 4 << 20;
@@ -42,9 +43,10 @@ final class BackupInfoFile {
     }
 
     /** The checksum is the SHA-1 of all other entries, written as one JSON object of sections. */
+    @SuppressWarnings("deprecation") // pgBackRest uses SHA-1
     void read(InputStream file) throws IOException {
         var lines = ShortLines.of(file, LONGEST_LINE);
-        var digest = sha1();
+        var digest = Hashing.sha1().newHasher();
         var checksum = "";
         var section = "";
         var digested = "";
@@ -56,14 +58,13 @@ final class BackupInfoFile {
                 checksum = pair[1].replace("\"", "");
             } else {
                 var before = section.equals(digested) ? "," : (digested.isEmpty() ? "{\"" : "},\"") + section + "\":{";
-                digest.update((before + '"' + pair[0] + "\":").getBytes(StandardCharsets.UTF_8));
-                digest.update(pair[1].getBytes(StandardCharsets.UTF_8));
+                digest.putString(before + '"' + pair[0] + "\":", StandardCharsets.UTF_8);
+                digest.putString(pair[1], StandardCharsets.UTF_8);
                 digested = section;
                 take(section, pair[0], pair[1]);
             }
         }
-        if (!HexFormat.of()
-                .formatHex(digest.digest("}}".getBytes(StandardCharsets.UTF_8)))
+        if (!digest.putString("}}", StandardCharsets.UTF_8).hash().toString()
                 .equals(checksum)) {
             throw new IOException("backup.info has a wrong checksum");
         }
@@ -71,9 +72,9 @@ final class BackupInfoFile {
 
     private void take(String section, String key, String value) throws IOException {
         if (section.equals("db:history")) {
-            systems.put(Integer.valueOf(key), JSON.readTree(value));
+            systems.put(Integer.valueOf(key), PlainJson.MAPPER.readTree(value));
         } else if (section.equals("backup:current")) {
-            var fields = JSON.readTree(withoutReferences(value));
+            var fields = PlainJson.MAPPER.readTree(withoutReferences(value));
             var entry = BackupEntry.of(key, fields);
             backups.computeIfAbsent(fields.path("db-id").asInt(), _ -> new BackupSelection(wanted))
                     .offer(entry);
@@ -110,13 +111,5 @@ final class BackupInfoFile {
                 entries.stream().map(entry -> entry.stored(segmentBytes)).toList(),
                 system.path("db-version").asInt(),
                 segmentBytes);
-    }
-
-    private static MessageDigest sha1() {
-        try {
-            return MessageDigest.getInstance("SHA-1");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.backup;
 
+import io.matriarch.agent.postgres.internal.server.PlainJson;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.postgres.internal.server.ShortLines;
 import io.matriarch.agent.postgres.internal.server.Tablespaces;
@@ -37,7 +38,7 @@ public final class BackupManifest {
             if (line.startsWith("[")) {
                 section = line;
             } else if (section.equals("[backup:target]") && line.startsWith(TABLESPACE)) {
-                var target = new ObjectMapper().readTree(line.substring(line.indexOf('=') + 1));
+                var target = PlainJson.MAPPER.readTree(line.substring(line.indexOf('=') + 1));
                 tablespaces.put(
                         target.path("tablespace-id").asText(),
                         Path.of(target.path("path").asText()));

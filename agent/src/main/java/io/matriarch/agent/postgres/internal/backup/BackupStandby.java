@@ -48,22 +48,11 @@ record BackupStandby(Home home, ProgramRunner commands, Ticker ticker) {
 
     private List<Member> streaming(ServerSettings settings) {
         try (var sql = new Sql(() -> Sql.Target.superuser(home, settings), ticker)) {
-            return sql.ask(QUERY_TIMEOUT, BackupStandby::slots).toOptional().orElse(List.of()).stream()
+            return sql.ask(QUERY_TIMEOUT, connection -> Sql.values(connection, STREAMING)).toOptional().orElse(List.of()).stream()
                     .flatMap(slot -> settings.members().stream()
                             .filter(member -> member.instance().slotName().equals(slot)))
                     .filter(member -> member.delay().isEmpty())
                     .toList();
-        }
-    }
-
-    private static List<String> slots(Connection connection) throws SQLException {
-        try (var statement = connection.createStatement();
-                var rows = statement.executeQuery(STREAMING)) {
-            var slots = new ArrayList<String>();
-            while (rows.next()) {
-                slots.add(rows.getString(1));
-            }
-            return slots;
         }
     }
 

@@ -124,7 +124,7 @@ public final class Drift {
                     .filter(DatabaseConvergence.Present::open)
                     .ifPresent(_ -> there.add(spec));
         }
-        return there;
+        return List.copyOf(there);
     }
 
     private Optional<String> inside(DatabaseSpec spec, Deadline deadline) {

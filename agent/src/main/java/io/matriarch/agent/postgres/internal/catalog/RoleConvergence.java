@@ -97,7 +97,7 @@ public final class RoleConvergence {
                                 rows.getInt(9),
                                 Optional.ofNullable(rows.getString(10)),
                                 grants.getOrDefault(name, Collections.emptySortedMap()),
-                                text(rows.getString(11)),
+                                Optional.ofNullable(rows.getString(11)),
                                 SessionSettings.of(rows.getArray(12)),
                                 Optional.ofNullable(rows.getObject(13, Long.class))
                                         .map(Instant::ofEpochSecond)
@@ -326,10 +326,6 @@ public final class RoleConvergence {
 
     private static String option(boolean on, String word) {
         return on ? " " + word : " NO" + word;
-    }
-
-    private static Optional<String> text(@Nullable String text) {
-        return Optional.ofNullable(text);
     }
 
     private static SortedMap<RoleName, List<RoleName>> builtIn() {

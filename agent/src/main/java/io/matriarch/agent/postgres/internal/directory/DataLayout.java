@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.directory;
 
+import io.matriarch.agent.postgres.internal.server.MountPoints;
 import io.matriarch.agent.postgres.internal.server.Mounts;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import java.io.IOException;
@@ -62,7 +63,7 @@ public record DataLayout(Path data, ServerFiles files) {
         }
         var refused = "clones and restores are refused, because ";
         var mount =
-                Mounts.all().stream().filter(point -> point.startsWith(real)).findFirst();
+                MountPoints.all().stream().filter(point -> point.startsWith(real)).findFirst();
         if (mount.isPresent()) {
             return Optional.of(refused + mount.get()
                     + " is a mount point; use a symbolic link to a subdirectory of that volume instead");
@@ -130,5 +131,12 @@ public record DataLayout(Path data, ServerFiles files) {
             files.deleteTree(data.resolve(link.getKey()));
             files.link(data.resolve(link.getKey()), link.getValue());
         }
+    }
+
+    /** The major version in PG_VERSION; empty if there is no data directory. */
+    public static Optional<Integer> majorVersion(Path directory) throws IOException {
+        var file = directory.resolve("PG_VERSION");
+        var text = Files.exists(file) ? Files.readString(file).strip() : "";
+        return text.matches("\\d{1,3}") ? Optional.of(Integer.parseInt(text)) : Optional.empty();
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.discard;
 
+import io.matriarch.agent.postgres.Fitness.Stretch;
 import io.matriarch.agent.postgres.Fitness;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.TimelineHistory;
@@ -47,9 +48,6 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
         Optional<GivenUp> published();
     }
 
-    /** The part of our WAL on one timeline. */
-    private record Stretch(Timeline timeline, Lsn begin, Lsn end) {}
-
     /** @param fit the result of comparing the two, their WAL included */
     public WalStorage.Discard assess(Fit fit) {
         return switch (fit) {
@@ -66,13 +64,13 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
     }
 
     private WalStorage.Discard after(Lsn fork, boolean isOfAnotherPromotion) {
-        var lost = stretches(ours).stream()
+        var lost = Fitness.stretches(ours.history(), ours.end()).stream()
                 .filter(stretch -> !fork.isAtLeast(stretch.end()))
                 .toList();
         var timeline =
                 lost.isEmpty() ? ours.history().current() : lost.getFirst().timeline();
         var wal = facts.counted(new DiscardedWal(timeline, fork, ours.end(), Optional.empty(), Optional.empty(), true));
-        var shared = new ArrayList<>(stretches(theirs));
+        var shared = new ArrayList<>(Fitness.stretches(theirs.history(), theirs.end()));
         if (isOfAnotherPromotion) {
             shared.removeLast();
         }
@@ -153,17 +151,6 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
         return start.isAtLeast(position)
                 || (WalPosition.maySplitRecord(position)
                         && facts.recordEnd(start).filter(position::isAtLeast).isEmpty());
-    }
-
-    private static List<Stretch> stretches(Fitness.Past past) {
-        var stretches = new ArrayList<Stretch>();
-        var begin = Lsn.ZERO;
-        for (TimelineHistory.Ancestor ancestor : past.history().ancestors()) {
-            stretches.add(new Stretch(ancestor.timeline(), begin, ancestor.leftAt()));
-            begin = ancestor.leftAt();
-        }
-        stretches.add(new Stretch(past.history().current(), begin, past.end()));
-        return stretches;
     }
 
     private static WalStorage.Discard known(DiscardedWal wal) {

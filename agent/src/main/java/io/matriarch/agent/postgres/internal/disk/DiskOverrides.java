@@ -32,13 +32,13 @@ public final class DiskOverrides {
     /** For a restored copy that runs beside the member. */
     public static void exclude(Path data, ServerFiles files) throws IOException {
         var file = data.resolve("postgresql.conf");
-        files.write(file, InheritedConfiguration.text(file).replaceAll("(?m)^.*" + MARK + "\n", ""));
+        files.write(file, ServerFiles.text(file).replaceAll("(?m)^.*" + MARK + "\n", ""));
     }
 
     /** Returns whether the server has to reload. */
     static boolean write(Home home, ServerFiles files, Map<String, String> parameters) throws IOException {
         var text = InheritedConfiguration.lines(new TreeMap<>(parameters));
-        var changes = !InheritedConfiguration.text(file(home)).equals(text);
+        var changes = !ServerFiles.text(file(home)).equals(text);
         files.configure(file(home), text);
         return changes;
     }

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.extension;
 
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -40,16 +41,12 @@ public final class ExtensionPackages {
 
     private static SortedMap<String, String> read(String file) {
         var packages = new TreeMap<String, String>();
-        try (var in = Objects.requireNonNull(ExtensionPackages.class.getResourceAsStream(file), file)) {
-            new String(in.readAllBytes(), StandardCharsets.UTF_8)
+        ServerFiles.resource(ExtensionPackages.class, file)
                     .lines()
                     .filter(line -> !line.startsWith("#"))
                     .map(line -> List.of(line.split("\\s+")))
                     .forEach(words -> words.subList(1, words.size())
                             .forEach(extension -> packages.put(extension, words.getFirst())));
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
         return Collections.unmodifiableSortedMap(packages);
     }
 }

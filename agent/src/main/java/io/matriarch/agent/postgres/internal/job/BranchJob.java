@@ -93,7 +93,7 @@ record BranchJob(JobRun run) {
     /** Verifiers stay out of the log and of {@code pg_stat_statements}. */
     private String sessionOptions() {
         return SuperuserSession.CATALOG_ONLY
-                + AgentSession.ofVersionIn(run.directory().data())
+                + SuperuserSession.ofVersionIn(run.directory().data())
                 + " -c log_min_error_statement=panic -c pg_stat_statements.track=none";
     }
 

@@ -75,7 +75,7 @@ public record MirrorHost(
                         settings.cluster().port());
                 var connection = Configuration.connection(
                         settings,
-                        ReplicationLogin.ofPrograms(home.secrets().resolve("pgpass")),
+                        Configuration.passwordFileOfPrograms(home.secrets().resolve("pgpass")),
                         isAdopted,
                         server,
                         "matriarch-mirror");

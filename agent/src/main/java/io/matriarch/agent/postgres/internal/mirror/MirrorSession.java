@@ -258,7 +258,7 @@ final class MirrorSession implements AutoCloseable {
                 }
             }
         }
-        return opened;
+        return List.copyOf(opened);
     }
 
     private record Overview(Peer peer, Optional<Peer.Listing> listing, Optional<String> failure) {

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.parameter;
 
+import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.protocol.agent.PostgresReport;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,7 +16,6 @@ import java.util.Map;
  */
 public final class StandbyLimits {
 
-    private static final String TOO_LOW = "WAL replay needs a restart with the primary's ";
 
     private StandbyLimits() {}
 
@@ -37,11 +37,6 @@ public final class StandbyLimits {
 
     /** The report with the reason for the pause, if any value is {@link #exceeded}. */
     public static PostgresReport explain(PostgresReport report, List<String> exceeded) {
-        return exceeded.isEmpty() ? report : report.quoting(TOO_LOW + String.join(", ", exceeded));
-    }
-
-    /** False for a replay that an operator has paused. */
-    public static boolean needRestart(PostgresReport report) {
-        return report.failure().filter(why -> why.startsWith(TOO_LOW)).isPresent();
+        return exceeded.isEmpty() ? report : report.quoting(ServerErrors.TOO_LOW + String.join(", ", exceeded));
     }
 }

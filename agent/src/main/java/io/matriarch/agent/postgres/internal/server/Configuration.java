@@ -261,7 +261,7 @@ public record Configuration(
             values.remove("restore_command");
         }
         values.putAll(recovery(role));
-        FailoverSlots.adjust(values, settings);
+        SynchronizedSlots.adjust(values, settings);
         if (settings.cluster().rpoBytes() == 0 || !waitsFor.equals(NOBODY)) {
             lines.add(DURABLE_MARK);
             if (!DURABLE.contains(
@@ -500,7 +500,7 @@ public record Configuration(
     public String connectionTo(Upstream upstream) {
         return connection(
                 settings,
-                ReplicationLogin.ofPrograms(passwordFile),
+                passwordFileOfPrograms(passwordFile),
                 inherited.isPresent(),
                 upstream,
                 settings.instance().value());
@@ -542,5 +542,10 @@ public record Configuration(
     /** Libpq's password file. */
     public static String passwordFileText(RoleName role, Secret password) {
         return "*:*:*:" + Quoting.passwordField(role.value()) + ":" + Quoting.passwordField(password.value()) + "\n";
+    }
+
+    /** The password file of pg_basebackup, pg_rewind and pg_receivewal. Unlike the WAL receiver's, it is never emptied. */
+    public static Path passwordFileOfPrograms(Path file) {
+        return file.resolveSibling(file.getFileName() + "-programs");
     }
 }

@@ -30,35 +30,6 @@ public final class FailoverSlots {
         this.ticker = ticker;
     }
 
-    /** Fits a cluster's parameters to one instance. Consumers would wait for ever for a member that does not stream from it. */
-    static void adjust(Map<String, String> parameters, ServerSettings settings) {
-        var listed = List.of(parameters
-                .getOrDefault("synchronized_standby_slots", "")
-                .toLowerCase(Locale.ROOT)
-                .split("\\W+", -1));
-        // Without its relay in the list, nothing else keeps consumers from getting ahead of a cascading member.
-        var unused = settings.members().stream()
-                .filter(member -> member.instance().equals(settings.instance())
-                        || member.patroni().nostream()
-                        || member.patroni()
-                                .replicatefrom()
-                                .filter(relay ->
-                                        !relay.equals(settings.instance()) && listed.contains(relay.slotName()))
-                                .isPresent())
-                .map(member -> member.instance().slotName())
-                .toList();
-        parameters.computeIfPresent(
-                "synchronized_standby_slots",
-                (_, names) -> Arrays.stream(names.split(",", -1))
-                        .filter(name ->
-                                !unused.contains(name.strip().replace("\"", "").toLowerCase(Locale.ROOT)))
-                        .collect(Collectors.joining(","))
-                        .strip());
-        if (MemberSettings.isNostream(settings)) {
-            parameters.remove("sync_replication_slots");
-        }
-    }
-
     /** Empty while {@code copy} follows {@code original}. */
     public Optional<String> whyBehind(ReplicationSlot copy, ReplicationSlot original) {
         var reached = copy.confirmed().orElse(Lsn.ZERO);

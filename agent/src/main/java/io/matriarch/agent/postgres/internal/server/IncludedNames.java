@@ -36,7 +36,7 @@ final class IncludedNames {
     }
 
     private static String namesIn(Path file, int levels) throws IOException {
-        var text = Files.isRegularFile(file) ? InheritedConfiguration.text(file) : "";
+        var text = Files.isRegularFile(file) ? ServerFiles.text(file) : "";
         return TOKEN.matcher(inlined(text, file, levels))
                 .results()
                 .map(MatchResult::group)

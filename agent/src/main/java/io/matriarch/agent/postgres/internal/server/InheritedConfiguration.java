@@ -47,7 +47,7 @@ public record InheritedConfiguration(SortedMap<String, String> parameters, Strin
                 var parameters = captured(directory);
                 parameters.keySet().removeIf(name -> MANAGED.contains(name) || name.startsWith("matriarch."));
                 return Optional.of(new InheritedConfiguration(
-                        parameters, text(directory.resolve(HBA)), text(directory.resolve(IDENT))));
+                        parameters, ServerFiles.text(directory.resolve(HBA)), ServerFiles.text(directory.resolve(IDENT))));
             }
         }
         return Optional.empty();
@@ -69,7 +69,7 @@ public record InheritedConfiguration(SortedMap<String, String> parameters, Strin
     public static Path spelledData(Home home) {
         try {
             var spelled =
-                    Path.of(text(directory(home).resolve("data-directory")).strip());
+                    Path.of(ServerFiles.text(directory(home).resolve("data-directory")).strip());
             return spelled.isAbsolute() && Files.isSameFile(spelled, home.data()) ? spelled : home.data();
         } catch (IOException gone) {
             return home.data();
@@ -78,8 +78,8 @@ public record InheritedConfiguration(SortedMap<String, String> parameters, Strin
 
     /** All that was captured. Of what ALTER SYSTEM had set, only what {@link io.matriarch.agent.postgres.internal.parameter.AutoConfiguration} is going to take out of its file. */
     public static SortedMap<String, String> captured(Path directory) throws IOException {
-        var values = Configuration.valuesIn(text(directory.resolve(SETTINGS)));
-        var altered = Configuration.valuesIn(text(directory.resolve(ALTERED)));
+        var values = Configuration.valuesIn(ServerFiles.text(directory.resolve(SETTINGS)));
+        var altered = Configuration.valuesIn(ServerFiles.text(directory.resolve(ALTERED)));
         altered.keySet().removeIf(name -> !FixedParameters.contains(name));
         values.putAll(altered);
         return values;
@@ -106,9 +106,5 @@ public record InheritedConfiguration(SortedMap<String, String> parameters, Strin
         files.write(directory.resolve(HBA), hostBased);
         files.write(directory.resolve(IDENT), identities);
         files.write(directory.resolve(SETTINGS), lines(shared));
-    }
-
-    public static String text(Path file) throws IOException {
-        return Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
     }
 }

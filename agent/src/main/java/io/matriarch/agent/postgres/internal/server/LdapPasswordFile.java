@@ -34,7 +34,7 @@ public final class LdapPasswordFile {
                 .map(password ->
                         "ldapbindpasswd=\"%s\"\n".formatted(password.value().replace("\"", "\"\"")))
                 .orElse("");
-        if (exists && InheritedConfiguration.text(file).equals(text)) {
+        if (exists && ServerFiles.text(file).equals(text)) {
             return false;
         }
         files.write(file, text);

@@ -18,26 +18,8 @@ import java.util.regex.Pattern;
  */
 public record Mounts(Home home, ServerFiles files) {
 
-    private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
     public static final String LINK = "pgdata";
-
-    /** Bind mounts too. */
-    public static List<Path> all() throws IOException {
-        var points = new ArrayList<Path>();
-        for (var line : InheritedConfiguration.text(Path.of("/proc/self/mountinfo"))
-                .lines()
-                .toList()) {
-            try {
-                points.add(Path.of(ESCAPE.matcher(line.split(" ", -1)[4])
-                        .replaceAll(octal ->
-                                Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))))));
-            } catch (InvalidPathException unencodable) {
-                // No path that the agent can open lies below it.
-            }
-        }
-        return points;
-    }
 
     private Path file() {
         return home.directory().resolve("mounts");
@@ -47,7 +29,7 @@ public record Mounts(Home home, ServerFiles files) {
     public void record() throws IOException {
         var directories = new ArrayList<>(List.of(home.data(), home.data().resolve("pg_wal")));
         directories.addAll(Tablespaces.links(home.data()).keySet());
-        var points = all();
+        var points = MountPoints.all();
         var text = new StringBuilder();
         for (var directory : directories) {
             if (!Files.exists(directory)) {
@@ -59,18 +41,18 @@ public record Mounts(Home home, ServerFiles files) {
                     .ifPresent(point ->
                             text.append(directory).append('\t').append(point).append('\n'));
         }
-        if (!InheritedConfiguration.text(file()).contentEquals(text)) {
+        if (!ServerFiles.text(file()).contentEquals(text)) {
             files.write(file(), text.toString());
         }
     }
 
     /** Files that were moved off a volume need it no more, and neither does a dropped tablespace. */
     public void requireMounted() throws IOException {
-        for (var line : InheritedConfiguration.text(file()).lines().toList()) {
+        for (var line : ServerFiles.text(file()).lines().toList()) {
             var fields = line.split("\t", -1);
             var directory = Path.of(fields[0]);
             var isUsed = directory.equals(home.data()) || Files.exists(directory, LinkOption.NOFOLLOW_LINKS);
-            if (fields.length == 2 && isUsed && isEmpty(directory) && !all().contains(Path.of(fields[1]))) {
+            if (fields.length == 2 && isUsed && isEmpty(directory) && !MountPoints.all().contains(Path.of(fields[1]))) {
                 throw new IOException("%s was on %s, which is not mounted; mount it, or delete %s to go on without it"
                         .formatted(directory, fields[1], file()));
             }
@@ -90,15 +72,5 @@ public record Mounts(Home home, ServerFiles files) {
                     || entry.endsWith(LINK + ".instance")
                     || entry.toString().matches(".*\\.reserve(\\.new)?"));
         }
-    }
-
-    /** Also a bind mount, which has the device of its parent, and a btrfs subvolume, which is no mount. */
-    public static boolean isMountPoint(Path directory) throws IOException {
-        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-            return false;
-        }
-        var real = directory.toRealPath();
-        return all().contains(real)
-                || !Files.getAttribute(real, "unix:dev").equals(Files.getAttribute(real.resolve(".."), "unix:dev"));
     }
 }

@@ -50,11 +50,6 @@ public final class ReplicationLogin {
         gate = new ReceiverGate(false, !foundEmpty);
     }
 
-    /** The same password for pg_basebackup, pg_rewind and pg_receivewal, whatever the WAL receiver may do. */
-    public static Path ofPrograms(Path file) {
-        return file.resolveSibling(file.getFileName() + "-programs");
-    }
-
     /** Changes whether the WAL receiver may log in. */
     public synchronized void gate(ServerSettings settings, UnaryOperator<ReceiverGate> change) {
         var before = gate.in(settings.cluster());
@@ -99,7 +94,7 @@ public final class ReplicationLogin {
         gate = gate.in(settings.cluster());
         var text = Configuration.passwordFileText(settings.cluster().inside().replicationRole(), password(settings));
         files.configure(file, gate.isOpen() && !isDetached && (gate.guards() || !foundEmpty) ? text : "");
-        files.configure(ofPrograms(file), text);
+        files.configure(Configuration.passwordFileOfPrograms(file), text);
     }
 
     private void rewrite(ServerSettings settings) {

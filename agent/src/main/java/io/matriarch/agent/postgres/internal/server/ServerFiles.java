@@ -51,7 +51,7 @@ public final class ServerFiles {
         var parent = directory.getParent();
         return parent != null
                 && !Files.isSymbolicLink(directory)
-                && !Mounts.isMountPoint(directory)
+                && !MountPoints.isMountPoint(directory)
                 && (account.prefix().isEmpty()
                         ? Files.isWritable(parent)
                         : Files.getOwner(parent).getName().equals(account.name()));
@@ -231,5 +231,19 @@ public final class ServerFiles {
     /** For people. The message of a file system's exception is often only a path. */
     public static String describe(IOException e) {
         return e instanceof FileSystemException || e.getMessage() == null ? e.toString() : e.getMessage();
+    }
+
+    /** The contents of a file, or the empty string if it does not exist. Bytes that are not UTF-8 are replaced. */
+    public static String text(Path file) throws IOException {
+        return Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+    }
+
+    /** The text of a resource that lies beside the class {@code owner}. */
+    public static String resource(Class<?> owner, String name) {
+        try (var in = Objects.requireNonNull(owner.getResourceAsStream(name), name)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 }

@@ -182,7 +182,7 @@ public final class Sql implements AutoCloseable {
                     Configuration.SUPERUSER,
                     settings.postgresPassword(),
                     Optional.of(settings.address()),
-                    SuperuserSession.SUPERUSER_OPTIONS + AgentSession.ofVersionIn(home.data()) + options,
+                    SuperuserSession.SUPERUSER_OPTIONS + SuperuserSession.ofVersionIn(home.data()) + options,
                     ServerTls.Client.PLAIN,
                     false,
                     Optional.of(ServerFiles.socket(home.sockets(), port)),
@@ -353,7 +353,7 @@ public final class Sql implements AutoCloseable {
                 throw refused;
             }
             var stored = storedName(target).orElseThrow(() -> refused);
-            var local = overSocket(StoredName.class, target.socket().get());
+            var local = overSocket(target.socket().get());
             local.setProperty(StoredName.PROPERTY, stored);
             return connect(target, StoredName.placeholder(stored), local);
         }
@@ -372,9 +372,9 @@ public final class Sql implements AutoCloseable {
         return Optional.empty();
     }
 
-    private static Properties overSocket(Class<? extends SocketFactory> factory, Path socket) {
+    private static Properties overSocket(Path socket) {
         var local = new Properties();
-        local.setProperty("socketFactory", factory.getName());
+        local.setProperty("socketFactory", UnixSocketFactory.class.getName());
         local.setProperty("socketFactoryArg", socket.toString());
         local.setProperty("password", "");
         return local;
@@ -382,7 +382,7 @@ public final class Sql implements AutoCloseable {
 
     private static Connection connect(Target target, String database) throws SQLException {
         if (target.socket().isPresent()) {
-            var local = overSocket(UnixSocketFactory.class, target.socket().get());
+            var local = overSocket(target.socket().get());
             try {
                 return connect(target, database, local);
             } catch (SQLException failed) {
@@ -492,7 +492,7 @@ public final class Sql implements AutoCloseable {
     public void close() {
         var pending = attempt;
         if (pending != null) {
-            var unused = pending.thenAccept(Sql::abort);
+            var _ = pending.thenAccept(Sql::abort);
         }
         forget();
     }

@@ -1,5 +1,8 @@
 package io.matriarch.agent.postgres.internal.server;
 
+import java.nio.file.Path;
+import java.io.IOException;
+import io.matriarch.agent.postgres.internal.directory.DataLayout;
 import io.matriarch.agent.postgres.AgentSession;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -37,6 +40,7 @@ public final class SuperuserSession {
     static final String CATALOG_WORK =
             " -c lock_timeout=1s -c deadlock_timeout=200ms -c client_connection_check_interval=0";
 
+    private static final int FIRST_WITH_LOGIN_TRIGGERS = 17;
     private static final int FIRST_WITH_TRANSACTION_TIMEOUT = 17;
 
     public static final String NO_LOGIN_TRIGGERS = " -c event_triggers=off";
@@ -62,6 +66,17 @@ public final class SuperuserSession {
                     statement.execute("SET event_triggers = on");
                 }
             }
+        }
+    }
+
+    /** Additional options that only the PostgreSQL version of that data directory accepts. */
+    public static String ofVersionIn(Path data) {
+        try {
+            return DataLayout.majorVersion(data).orElse(0) >= FIRST_WITH_LOGIN_TRIGGERS
+                    ? NO_LOGIN_TRIGGERS
+                    : "";
+        } catch (IOException unreadable) {
+            return "";
         }
     }
 }

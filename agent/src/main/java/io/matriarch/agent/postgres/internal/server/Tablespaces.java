@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.server;
 
+import io.matriarch.agent.postgres.internal.directory.DataLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -184,9 +185,7 @@ public final class Tablespaces {
 
     /** An unfinished copy may not say its version yet; it has written to holding directories only. */
     private static int major(Path data) throws IOException {
-        var file = data.resolve("PG_VERSION");
-        var text = Files.exists(file) ? Files.readString(file).strip() : "";
-        return text.matches("\\d{1,3}") ? Integer.parseInt(text) : 0;
+        return DataLayout.majorVersion(data).orElse(0);
     }
 
     private static List<Path> versions(Path location, int major) throws IOException {

@@ -113,7 +113,7 @@ final class ConsumerCheck {
                 }
             }
         }
-        return conditions;
+        return List.copyOf(conditions);
     }
 
     private static boolean isCurrent(SlotMark mark, Path file, SlotPoll poll) throws IOException {

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.slot;
 
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
@@ -312,7 +313,7 @@ public final class SlotCopies implements AutoCloseable {
         try {
             return !original.failover()
                     && !here.syncsItself()
-                    && ConsumerHold.isIn(InheritedConfiguration.text(home.data().resolve("postgresql.conf")))
+                    && ConsumerHold.isIn(ServerFiles.text(home.data().resolve("postgresql.conf")))
                     && !flagDue.computeIfAbsent(original.name(), _ -> Deadline.in(FLAG, ticker))
                             .hasPassed();
         } catch (IOException unreadable) {

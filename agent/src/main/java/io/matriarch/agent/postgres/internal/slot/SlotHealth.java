@@ -62,7 +62,7 @@ final class SlotHealth {
                     "replication slot %s keeps VACUUM from removing the dead rows of more than %d million transactions; %s"
                             .formatted(name, Long.highestOneBit(slot.xminAge() / 1_000_000), cure)));
         }
-        return found;
+        return List.copyOf(found);
     }
 
     private static Optional<String> limitInSight(SlotPoll.Slot slot) {

@@ -16,7 +16,7 @@ import java.util.Properties;
  * PostgreSQL compares a database's name in a login byte by byte, and the JDBC driver sends only UTF-8. So the driver is given a placeholder of
  * the same length, and this {@code socketFactory} puts the stored bytes in its place.
  */
-public final class StoredName extends PathSocketFactory {
+public final class StoredName {
 
     /** The driver property that holds the stored name, in hexadecimal digits. */
     public static final String PROPERTY = "matriarchStoredName";
@@ -26,13 +26,7 @@ public final class StoredName extends PathSocketFactory {
     private static final String NAMES =
             "SELECT datname, encode(replace(datname::text, chr(92), repeat(chr(92), 2))::bytea, 'hex') FROM pg_catalog.pg_database";
 
-    private final String path;
-    private final String hex;
-
-    public StoredName(Properties driver) {
-        path = driver.getProperty("socketFactoryArg");
-        hex = driver.getProperty(PROPERTY);
-    }
+    private StoredName() {}
 
     /** The stored name, in hexadecimal digits, of the only database that the driver shows as {@code shown}. */
     public static Optional<String> find(Connection connection, String shown) throws SQLException {
@@ -52,14 +46,8 @@ public final class StoredName extends PathSocketFactory {
         return "x".repeat(hex.length() / 2);
     }
 
-    @Override
-    public Socket createSocket() throws IOException {
-        var socket = UnixSocket.connect(path);
-        socket.editFirstWrite(this::withStoredName);
-        return socket;
-    }
-
-    private ByteBuffer withStoredName(ByteBuffer startup) {
+    /** The startup message with the stored name in place of its placeholder. */
+    public static ByteBuffer insert(String hex, ByteBuffer startup) {
         var message = ISO_8859_1.decode(startup).toString();
         var at = message.indexOf(PARAMETER + placeholder(hex) + '\0');
         if (at < 0) {

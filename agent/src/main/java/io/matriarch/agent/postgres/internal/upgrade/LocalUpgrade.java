@@ -194,7 +194,7 @@ public final class LocalUpgrade implements UpgradeSteps {
         private OwnersCode searchOldServer(UpgradePrograms programs) throws IOException {
             var code = new OwnersCode(order.trustedRoles());
             var socket = ServerFiles.socket(programs.sockets(), UpgradePrograms.PORT);
-            var options = SuperuserSession.CATALOG_ONLY + AgentSession.ofVersionIn(directories.old());
+            var options = SuperuserSession.CATALOG_ONLY + SuperuserSession.ofVersionIn(directories.old());
             var old = new UpgradeQueries(
                     database ->
                             Sql.Target.copy(settings, socket, database, options).withoutFallbacks(),
@@ -456,18 +456,11 @@ public final class LocalUpgrade implements UpgradeSteps {
         }
 
         private UpgradePrograms programs() throws IOException {
-            var old = find(order.from());
-            var fresh = find(order.to());
+            var old = Programs.require(home, order.from());
+            var fresh = Programs.require(home, order.to());
             files.directory(directories.work());
             var sockets = files.socketDirectory(home.sockets().resolve("upgrade"), UpgradePrograms.PORT);
             return new UpgradePrograms(directories, old, fresh, sockets, account);
-        }
-
-        private Programs find(int major) throws IOException {
-            return switch (Programs.find(home.binDirectories(), Optional.of(major))) {
-                case Programs.Search.Found(var programs) -> programs;
-                case Programs.Search.Missing(var where) -> throw new IOException(where);
-            };
         }
     }
 }

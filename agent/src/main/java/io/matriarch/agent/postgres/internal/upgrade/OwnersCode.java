@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.upgrade;
 
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 final class OwnersCode {
 
     private static final int MOST_NAMED = 12;
-    private static final String QUERY = query();
+    private static final String QUERY = ServerFiles.resource(OwnersCode.class, "owners-code.sql");
 
     private final List<String> trusted;
     private final SortedSet<String> owners = new TreeSet<>();
@@ -82,13 +83,5 @@ final class OwnersCode {
     /** An owner may have chosen the name, and the operator pastes it into a shell. */
     private static String option(String role) {
         return role.matches("\\w+") ? "--trust " + role : "--trust='%s'".formatted(role.replace("'", "'\\''"));
-    }
-
-    private static String query() {
-        try (var in = Objects.requireNonNull(OwnersCode.class.getResourceAsStream("owners-code.sql"))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
     }
 }

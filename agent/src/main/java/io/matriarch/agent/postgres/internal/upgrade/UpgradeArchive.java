@@ -1,5 +1,7 @@
 package io.matriarch.agent.postgres.internal.upgrade;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.hash.Hashing;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import java.io.BufferedInputStream;
@@ -200,14 +202,6 @@ public final class UpgradeArchive {
     }
 
     static String sha256(Path archive) throws IOException {
-        try {
-            var digest = MessageDigest.getInstance("SHA-256");
-            try (var out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
-                Files.copy(archive, out);
-            }
-            return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        return MoreFiles.asByteSource(archive).hash(Hashing.sha256()).toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.upgrade;
 
+import io.matriarch.agent.postgres.internal.directory.DataLayout;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.directory.DataReplacement;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
@@ -100,15 +101,8 @@ public final class UpgradeDirectories {
         }
     }
 
-    /** Empty where there is no data directory. */
-    public static Optional<Integer> version(Path directory) throws IOException {
-        var file = directory.resolve("PG_VERSION");
-        var text = Files.exists(file) ? Files.readString(file).strip() : "";
-        return text.matches("\\d{1,3}") ? Optional.of(Integer.parseInt(text)) : Optional.empty();
-    }
-
     boolean hasVersion(int major) throws IOException {
-        return version(data).equals(Optional.of(major));
+        return DataLayout.majorVersion(data).equals(Optional.of(major));
     }
 
     /** Programs of an agent that was killed, and the servers that they have started. */

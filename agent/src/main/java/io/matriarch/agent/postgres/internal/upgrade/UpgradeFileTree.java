@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.upgrade;
 
+import io.matriarch.agent.postgres.internal.directory.DataLayout;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
@@ -31,7 +32,7 @@ final class UpgradeFileTree {
 
     UpgradeFileTree(Path data) throws IOException {
         this.data = data;
-        this.versionPrefix = "PG_%s_".formatted(UpgradeDirectories.version(data).orElse(0));
+        this.versionPrefix = "PG_%s_".formatted(DataLayout.majorVersion(data).orElse(0));
     }
 
     Path resolve(Path name) {

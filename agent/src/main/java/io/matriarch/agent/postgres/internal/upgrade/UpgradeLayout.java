@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.upgrade;
 
+import io.matriarch.agent.postgres.internal.server.MountPoints;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.internal.directory.DataLayout;
 import io.matriarch.agent.postgres.internal.directory.WalVolume;
@@ -25,7 +26,7 @@ public record UpgradeLayout(Path data, ServerFiles files, OsAccount account) {
         }
         try (var entries = Files.newDirectoryStream(data)) {
             for (var entry : entries) {
-                if (Mounts.isMountPoint(entry)) {
+                if (MountPoints.isMountPoint(entry)) {
                     throw new IOException(
                             entry + " is a mount point; mount it elsewhere and replace it with a symbolic link");
                 }

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres.internal.upgrade;
 
+import io.matriarch.agent.postgres.internal.directory.DataLayout;
 import io.matriarch.agent.postgres.AgentSession;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Programs;
@@ -237,7 +238,7 @@ final class UpgradePrograms {
         if (direct.isPresent()) {
             return direct.get();
         }
-        var programs = UpgradeDirectories.version(data).equals(Optional.of(old.major())) ? old : fresh;
+        var programs = DataLayout.majorVersion(data).equals(Optional.of(old.major())) ? old : fresh;
         try {
             return ControlFile.parse(
                     output(List.of(programs.of("pg_controldata").toString(), data.toString())));

@@ -58,7 +58,7 @@ record UpgradeWalArchiving(PostgresServer.Home home, ServerSettings settings, Os
             }
         }
         for (var file : InheritedConfiguration.parameterFiles(home)) {
-            var inherited = Configuration.valuesIn(InheritedConfiguration.text(file));
+            var inherited = Configuration.valuesIn(ServerFiles.text(file));
             for (var name : List.of("restore_command", "archive_cleanup_command")) {
                 if (sharesArchive(inherited.getOrDefault(name, ""))) {
                     problems.add(

@@ -173,8 +173,6 @@ public final class Quarantine {
 
     /** The name of the WAL file that holds a position. */
     public static String segmentName(Timeline timeline, Lsn position, long segmentBytes) {
-        var segment = Long.divideUnsigned(position.value(), segmentBytes);
-        var perId = 0x1_0000_0000L / segmentBytes;
-        return "%08X%08X%08X".formatted(timeline.value(), segment / perId, segment % perId);
+        return WalFiles.fileName(timeline, Long.divideUnsigned(position.value(), segmentBytes), segmentBytes);
     }
 }
