@@ -9,7 +9,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** Other rules of access for a server that runs. PostgreSQL reads them before they count, so that a wrong one keeps nobody out. */
+/**
+ * Changes the access rules of a running server. PostgreSQL checks them before the reload, so an invalid rule locks no
+ * client out.
+ */
 final class AccessChange {
 
     private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -24,7 +27,7 @@ final class AccessChange {
         this.sql = sql;
     }
 
-    /** Some rules hold on a primary only, or on replicas: after a promotion others do. */
+    /** Rewrites pg_hba.conf for the present role: some rules apply only on a primary, or only on replicas. */
     Outcome follow(ServerSettings settings) {
         try {
             if (!installation.refreshAccess(settings)) {
@@ -38,7 +41,7 @@ final class AccessChange {
         }
     }
 
-    /** Whether PostgreSQL understands the declared rules; if not, the file gets the last ones that it has accepted. */
+    /** Has PostgreSQL check the declared rules. If it rejects them, the file gets the last accepted ones. */
     Outcome check(ServerSettings settings) throws IOException {
         if (postmaster.running().isEmpty() || !installation.hasDeclaredAccess(settings)) {
             return new Outcome.Done();
@@ -57,7 +60,7 @@ final class AccessChange {
                 "the declared pg_hba.conf rules are not applied, because PostgreSQL rejects " + mistakes);
     }
 
-    /** That a rule for encrypted connections matches nobody without a certificate is no mistake of the file. */
+    /** A hostssl rule on a server without a certificate is not an error of the file. */
     private static String mistakes(Connection connection) throws SQLException {
         try (var statement = connection.createStatement();
                 var row = statement.executeQuery("""

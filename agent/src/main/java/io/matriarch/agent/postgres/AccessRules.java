@@ -37,12 +37,12 @@ import java.util.stream.Stream;
 /**
  * pg_hba.conf and pg_ident.conf: who may connect from where. The first line that matches decides.
  *
- * @param osUser account of the operating system that may be the superuser through the unix socket
- * @param replicator as whom members stream
- * @param declared rules of the cluster's own, which come after those without which there is no cluster
- * @param standing what this instance is at the moment
+ * @param osUser the OS account that may log in as the superuser through the Unix socket
+ * @param replicator the role with which members stream
+ * @param declared the declared rules, which follow those that the cluster needs to work
+ * @param standing the present role of this instance
  * @param encrypted the members that may replicate over TLS only
- * @param others the method for users whom no declared rule matches
+ * @param others the method for users that no declared rule matches
  * @see <a href="https://www.postgresql.org/docs/15/auth-pg-hba-conf.html">pg_hba.conf</a>
  */
 public record AccessRules(
@@ -64,10 +64,10 @@ public record AccessRules(
     }
 
     /**
-     * What decides which rules hold on an instance.
+     * The facts that decide which rules apply on an instance.
      *
-     * @param role what it is now: whoever leads is the primary, and no other is
-     * @param offlineQuery whether it is there for slow queries, whatever else it is
+     * @param role its present role, which may differ from the declared one
+     * @param offlineQuery whether it is tagged for slow queries, in any role
      */
     record Standing(DeclaredRole role, boolean offlineQuery) {
 
@@ -81,7 +81,7 @@ public record AccessRules(
         }
     }
 
-    /** Those of an instance. */
+    /** The rules of an instance. */
     static AccessRules of(ServerSettings settings, String osUser, boolean primary) {
         var self = Member.of(settings.instance(), settings.members())
                 .orElseGet(() -> new Member(settings.instance(), settings.address()));
@@ -147,7 +147,7 @@ public record AccessRules(
                 List.copyOf(rules.memberNetworks()));
     }
 
-    /** What any member admits, as the primary or as a standby. */
+    /** The networks that any member admits, as the primary or as a standby. */
     public static AdmittedNetworks admitted(
             ClusterSettings cluster, List<Member> members, Optional<String> inherited, AcceptedRules known) {
         var instances = members.stream()
@@ -165,7 +165,7 @@ public record AccessRules(
                 instances.toList(), otherSite.map(AccessRules::single).toList());
     }
 
-    /** Those of an agent's own instance. */
+    /** The rule files of an agent's own instance. */
     public static RuleFiles files(
             AgentConfig config, boolean primary, Optional<String> inherited, AcceptedRules known) {
         var self = Member.of(config.instance(), config.members())
@@ -211,7 +211,7 @@ public record AccessRules(
                 .toList();
     }
 
-    /** The same, unless PostgreSQL has rejected these. */
+    /** These rules, or the last accepted ones if PostgreSQL has rejected these. */
     AccessRules inForce(AcceptedRules known) {
         return known.rejected().equals(Optional.of(declared))
                 ? known.accepted().map(this::withDeclared).orElseGet(this::closed)
@@ -222,7 +222,10 @@ public record AccessRules(
         return new AccessRules(own, members, osUser, replicator, other, standing, encrypted, others);
     }
 
-    /** The same in words that PostgreSQL surely accepts. A line that it may have rejected keeps out all whom it could match. */
+    /**
+     * These rules in a form that PostgreSQL is certain to accept. A line that it may have rejected becomes a reject
+     * line for all clients that it could match.
+     */
     AccessRules closed() {
         var plain = declared.rules().stream()
                 .map(rule -> new AccessRule(
@@ -267,16 +270,17 @@ public record AccessRules(
         rules.addAll(declaredRules());
         rules.add(others.equals("reject") ? "# No other user." : "# Everybody else, with a password.");
         rules.add(rule("local", "all", "all", "", others));
-        // Balancers and poolers come in place of their clients.
+        // HAProxy and PgBouncer connect from the members' addresses on behalf of their clients.
         var networks = declared.exhaustive() ? memberNetworks() : withPassword(members);
         networks.forEach(network -> rules.add(rule("host", "all", "all", network, others)));
         return String.join("\n", rules) + "\n";
     }
 
     /**
-     * The same for an adopted server. Its own rules stay, unless exhaustive ones are declared, and no client is let in or kept out besides.
+     * The text of pg_hba.conf for an adopted server. Its own rules stay unless exhaustive ones are declared, so the
+     * same clients are admitted as before.
      *
-     * @param pools whether poolers come in place of clients
+     * @param pools whether PgBouncer connects on behalf of clients
      */
     String hostBased(String inherited, boolean pools) {
         var theirs = declaredAnd(inherited);
@@ -305,7 +309,7 @@ public record AccessRules(
         return rules;
     }
 
-    /** Then the agent needs no rule, and one for it would keep out other OS users who connect as the superuser. */
+    /** If so, the agent needs no rule, and adding one would lock out other OS users that connect as the superuser. */
     private static boolean trustsLocalSuperuser(List<String> rules) {
         return rules.stream()
                 .map(String::strip)
@@ -345,7 +349,10 @@ public record AccessRules(
                 .toList();
     }
 
-    /** Whoever copies the cluster has to be named as that, with a password: what holds for all does not hold for the replicator. */
+    /**
+     * A standby outside the cluster needs a rule that names the replication role and demands a password. A rule for all
+     * users does not admit that role.
+     */
     private boolean isOfStandbys(AccessRule.Line line) {
         return line.users().equals(replicator.value())
                 && line.address().isPresent()
@@ -353,9 +360,10 @@ public record AccessRules(
     }
 
     /**
-     * PgBouncer's file until the first {@code apply} after an upgrade from Matriarch 0.4.0. It admits every role from a member's address.
+     * PgBouncer's file until the first {@code apply} after an upgrade from Matriarch 0.4.0. It admits every role from a
+     * member's address.
      *
-     * @param console the user by whom the agent speaks to it, from this node only
+     * @param console the user with which the agent logs in to PgBouncer's console, from this node only
      */
     public static String ofPooler(AgentConfig config, AccessSpec declared, boolean leads, String console) {
         var access = of(ServerSettings.of(config), "", leads);
@@ -386,7 +394,10 @@ public record AccessRules(
         return rules;
     }
 
-    /** Declared users, from private networks and from the members, whose balancers and poolers come in place of clients. */
+    /**
+     * The networks from which users may log in with a password: private networks, and the members, for their HAProxy
+     * and PgBouncer.
+     */
     private static List<String> withPassword(List<Member> members) {
         return Stream.concat(PrivateNetworks.ALL.stream(), members.stream().map(member -> single(member.address())))
                 .toList();
@@ -428,8 +439,8 @@ public record AccessRules(
     }
 
     /**
-     * A process on a loopback address that does not bind its end of a connection comes from 127.0.0.1, whichever address is
-     * its node's.
+     * A process that does not bind its end of a connection to a loopback address comes from 127.0.0.1, whatever its
+     * node's address is.
      */
     private Set<String> memberNetworks() {
         var networks = new LinkedHashSet<String>();

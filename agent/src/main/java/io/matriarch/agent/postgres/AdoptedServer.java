@@ -21,7 +21,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A running server that another tool has started, on its way to this agent. Every method may be repeated, and none restarts the server. */
+/**
+ * A running server that another tool has started and that this agent is adopting. Every method may be repeated, and
+ * none restarts the server.
+ */
 public final class AdoptedServer implements AutoCloseable {
 
     private static final Duration ANSWER = Duration.ofSeconds(20);
@@ -63,7 +66,7 @@ public final class AdoptedServer implements AutoCloseable {
         InheritedConfiguration.of(home).orElseThrow().withIncludedNames(hbaFile).copyInto(home.data(), files);
     }
 
-    /** The leader of a standby cluster gets the slots that its standbys are going to use. */
+    /** Creates the slots that the standbys of a standby cluster's leader are going to use. */
     public void createSlots() throws IOException {
         check(ask(connection -> SqlStep.execute(connection, Convergence.forSlots(connection, settings, false))));
     }
@@ -85,7 +88,7 @@ public final class AdoptedServer implements AutoCloseable {
         redirect("", InheritedConfiguration.captured(saved));
     }
 
-    /** The primary lets the members in, and waits for {@code synchronousStandbyNames}. */
+    /** The primary admits the members, and its commits wait for {@code synchronousStandbyNames}. */
     public void takeAsPrimary(String synchronousStandbyNames) throws IOException {
         var values = InheritedConfiguration.captured(saved);
         values.put("synchronous_standby_names", synchronousStandbyNames);

@@ -52,12 +52,12 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Backups by the program pgBackRest, which also archives the WAL ({@link BackrestFiles#archiveCommand}). */
+/** Backups by pgBackRest, which also archives the WAL ({@link BackrestFiles#archiveCommand}). */
 public final class Backrest implements Backups {
 
     private static final Logger LOG = LoggerFactory.getLogger(Backrest.class);
 
-    /** A standby's look waits this long for its mirror, so that it mostly reports what it has now. */
+    /** A standby's check waits this long for its mirror, so that the report is usually up to date. */
     private static final Duration MIRRORING = Duration.ofSeconds(2);
 
     private static final Duration LONGEST_ARCHIVING = Duration.ofMinutes(1);
@@ -81,7 +81,7 @@ public final class Backrest implements Backups {
         this(home, account, ticker, DiskSpace::at);
     }
 
-    /** @param disks how much is free where */
+    /** @param disks measures the free space of a path's file system */
     Backrest(Home home, OsAccount account, Ticker ticker, Function<Path, Optional<Disk>> disks) {
         this.home = home;
         var waiting = new Waiting(ticker, Pause.real());
@@ -162,7 +162,10 @@ public final class Backrest implements Backups {
         return settings.cluster().around().backups().flatMap(backups -> room.lack(backups, bytes));
     }
 
-    /** Whether WAL is let go. Once there is room again the archive is gone on with as by a new leader, who looks for what is missing. */
+    /**
+     * Suspends or resumes archiving. While it is suspended, WAL is dropped; afterwards the gap is found and filled as
+     * after a promotion.
+     */
     private void hold(boolean isFull) {
         try {
             if (isFull) {
@@ -176,7 +179,7 @@ public final class Backrest implements Backups {
         }
     }
 
-    /** What a backup adds to the repository, by the last full one; the first may be as large as the data. */
+    /** Estimates the size of a backup from the last full one. The first may be as large as the data directory. */
     private long expectedBytes(Stanza stanza, BackupType type) {
         var before = stanza.report(inspection.system()).backups().stream()
                 .filter(backup -> backup.type() == BackupType.FULL)
@@ -187,7 +190,7 @@ public final class Backrest implements Backups {
         return ServerFiles.size(home.data());
     }
 
-    /** What pgBackRest does not name. */
+    /** Explains a missing CA file, which pgBackRest's own error does not name. */
     private static Optional<String> lacking(ServerSettings settings) {
         return settings.cluster()
                 .around()

@@ -10,24 +10,24 @@ import io.matriarch.protocol.spec.Restoration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The repository of a server's backups. Calls block; a look may be taken while a backup is. */
+/** The repository of a server's backups. Calls block; {@link #look} may run during a backup. */
 public interface Backups {
 
     /**
-     * Sees what is in the repository, and whether WAL comes in.
+     * Reports the contents of the repository, and whether WAL is archived.
      *
-     * @param leads whether the server accepts writes: then the repository is made ready for it first
+     * @param leads whether the server accepts writes; if so, its stanza is created or upgraded first
      */
     ArchiveReport look(ServerSettings settings, boolean leads);
 
     /**
-     * Makes a data directory of another time beside the one in use, without touching that: a backup, and WAL up to the target. It ends on
-     * a timeline of its own. A failure leaves nothing behind.
+     * Restores a backup and replays WAL up to the target, in a directory beside the one in use. The result has a new
+     * timeline. A failure leaves nothing behind.
      */
     Outcome restore(
             ServerSettings settings, OperationId operation, Restoration restoration, Consumer<Progress> progress);
 
-    /** Copies a running primary into the repository; what is too old by then is deleted from it. */
+    /** Backs up a running primary, and then expires old backups. */
     Outcome take(ServerSettings settings, BackupType type, Consumer<Progress> progress);
 
     /** Makes this cluster the owner of its repositories, and takes a full backup that expires nothing. */

@@ -12,10 +12,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.postgresql.util.PSQLWarning;
 
-/** Commits canaries, as a client would: each on a connection that is made anew every now and then, for that is what may fail. */
+/**
+ * Commits heartbeat writes as a client would. It reconnects regularly, because a login can fail while an open session
+ * still works.
+ */
 final class Canaries implements AutoCloseable {
 
-    /** Given up much earlier, each would leave a connection behind that waits for the same disk. */
+    /** With a short timeout, each attempt would leave a backend behind that waits for the same disk. */
     private static final Duration PATIENCE = Duration.ofHours(1);
 
     private static final Duration CONNECTION_LIFE = Duration.ofSeconds(5);
@@ -32,14 +35,12 @@ final class Canaries implements AutoCloseable {
         return plain.ask(connection -> commit(connection, "local", Optional.empty()));
     }
 
-    /**
-     * @param waitsFor synchronous_standby_names as it has to be
-     */
+    /** @param waitsFor the expected value of synchronous_standby_names */
     Outcome commit(String waitsFor) {
         return counted.ask(connection -> commit(connection, "on", Optional.of(waitsFor)));
     }
 
-    /** What has to be acknowledged is said for this session: a setting of the database or of the role may say less. */
+    /** Sets synchronous_commit for this session, because a setting of the database or the role may lower it. */
     private static Outcome commit(Connection connection, String waits, Optional<String> names) throws SQLException {
         try (var statement = connection.createStatement()) {
             statement.execute("SET synchronous_commit = " + waits + "; SET client_min_messages = warning");
@@ -69,7 +70,7 @@ final class Canaries implements AutoCloseable {
         counted.close();
     }
 
-    /** One connection, for one canary at a time. */
+    /** One connection, for one heartbeat write at a time. */
     private static final class Line {
 
         private final Sql sql;

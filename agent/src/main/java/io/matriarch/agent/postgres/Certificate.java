@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a server shows to clients that encrypt. It is made once and signed by itself: who wants to check whom he talks to declares one that
- * somebody else has signed, as {@code ssl_cert_file} and {@code ssl_key_file}.
+ * The self-signed certificate that a server shows to TLS clients. It is created once. For clients that verify the
+ * server, declare a CA-signed one as {@code ssl_cert_file} and {@code ssl_key_file}.
  */
 public final class Certificate {
 
@@ -34,21 +34,21 @@ public final class Certificate {
         this.files = files;
     }
 
-    /** Both, in PEM. */
+    /** The certificate and its key, in PEM. */
     public record Pair(Path certificate, Path key) {
 
-        /** Where they are, once they are made. */
+        /** The paths of both files, which need not exist yet. */
         public static Pair of(Home home) {
             return new Pair(home.secrets().resolve("server.crt"), home.secrets().resolve("server.key"));
         }
     }
 
-    /** Empty until it is made. */
+    /** Empty until it has been created. */
     Optional<Pair> files() {
         return Optional.of(new Pair(certificate, key)).filter(_ -> isWhole());
     }
 
-    /** Makes it, unless it is there. Where that fails PostgreSQL goes without. */
+    /** Creates it unless it exists. If that fails, PostgreSQL runs without TLS. */
     void make(ServerSettings settings) throws IOException {
         if (isWhole()) {
             return;

@@ -62,7 +62,7 @@ final class CheckpointerProof {
         }
         try (var statement = connection.createStatement()) {
             statement.execute("CHECKPOINT");
-            // It may have looked for a reload just before the signal, and for a request only afterwards.
+            // The checkpointer may have checked for a reload just before the signal, and for a request only afterwards.
             statement.execute("CHECKPOINT");
         }
         return true;

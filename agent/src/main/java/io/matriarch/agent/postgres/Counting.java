@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Has a server wait for other standbys. The postmaster passes the word on to all its processes before it forks the next: so once a new
- * connection knows of it, every other has been told, and hears before it does anything more. Only the checkpointer, which says whether
- * commits wait at all, may still be at something long.
+ * Changes synchronous_standby_names. The postmaster signals all its children before it forks the next one. So once a
+ * new connection shows the value, every other process has been signaled, and reads it before it does anything more.
+ * Only the checkpointer, which decides whether commits wait at all, may still be busy for a long time.
  */
 final class Counting {
 
@@ -39,8 +39,10 @@ final class Counting {
 
     /**
      * @param waitsFor synchronous_standby_names
-     * @param first whether commits may have waited for nobody until now; otherwise a standby first needs a {@link CheckpointerProof}
-     * @param handsOff whether an operator may have edited the configuration, which is then reloaded only if it has to be
+     * @param first whether commits may have waited for no standby until now; otherwise a standby first needs a {@link
+     *     CheckpointerProof}
+     * @param handsOff whether an operator may have edited the configuration, which is then reloaded only if it has to
+     *     be
      */
     Counted by(String waitsFor, boolean first, boolean handsOff, Supplier<ServerSettings> settings) {
         var waited = false;
@@ -67,8 +69,8 @@ final class Counting {
                     Optional.empty());
         }
         if (waited && installation.isStandby()) {
-            // It counts nobody yet; and whichever of its processes hears late, once it leads, makes commits wait until
-            // it has heard.
+            // No commit waits on a standby. After a promotion, a process that reads the new value late makes commits
+            // wait until it has read it.
             return new Counted(new Outcome.Done(), Optional.empty());
         }
         if (!waiting.until(waiting.deadline(PATIENCE), BETWEEN_LOOKS, () -> isKnown(waitsFor))) {
@@ -118,7 +120,10 @@ final class Counting {
         }
     }
 
-    /** Whatever is on the way already lies before it. Writes a little WAL, for what does not grow is not acknowledged anew. */
+    /**
+     * Returns an LSN beyond every commit in progress. It writes a little WAL, because standbys acknowledge only new
+     * WAL.
+     */
     private static Optional<Lsn> barrier(Connection connection, boolean first) throws SQLException {
         try (var statement = connection.createStatement()) {
             try (var row = statement.executeQuery("SELECT pg_catalog.pg_is_in_recovery()")) {

@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the declared configuration, roles and databases to a server, and reports where the server differs from them. */
+/**
+ * Applies the declared configuration, roles and databases to a server, and reports where the server differs from them.
+ */
 final class Declarations {
 
     private static final Logger LOG = LoggerFactory.getLogger(Declarations.class);
@@ -71,7 +73,7 @@ final class Declarations {
     }
 
     void beforePromotion() {
-        contents = null; // a standby was brought to what is declared without its roles and databases
+        contents = null; // a standby's report does not cover roles and databases
         forget();
         guard.suspend();
     }
@@ -122,7 +124,7 @@ final class Declarations {
         } catch (IOException e) {
             return new Outcome.Failed("cannot write the PostgreSQL configuration: " + e.getMessage());
         }
-        // It may have been started, and told, by an agent that did not have this configuration.
+        // An agent with an older configuration may have started and configured the server.
         if (reconfigure(server.settings) instanceof Outcome.Failed failed) {
             return failed;
         }
@@ -176,7 +178,7 @@ final class Declarations {
             if (server.inspection.look() instanceof DataDirectory.Present) {
                 server.parameters.primaryHas(server.inspection.control().settings());
                 server.installation.reconfigure(fresh);
-                // Nothing else is done before a configuration is taken over, so a wrong rule may not hold it up.
+                // All other work waits until a configuration is applied, so an invalid rule must not fail it.
                 if (access().check(fresh) instanceof Outcome.Failed wrong) {
                     LOG.warn("{}", wrong.why());
                 }
@@ -192,7 +194,7 @@ final class Declarations {
         return new AccessChange(server.installation, server.postmaster, server.working);
     }
 
-    /** With the session we still have; on a standby it comes with the WAL. */
+    /** Uses the session that is already open. A standby gets the new password with the WAL. */
     private void changeSuperuserPassword(ServerSettings fresh) {
         var statement = "ALTER ROLE " + Configuration.SUPERUSER + " PASSWORD "
                 + Quoting.literal(ScramVerifier.of(fresh.postgresPassword().value()));

@@ -38,7 +38,7 @@ final class DependencyWatch implements AutoCloseable {
     /**
      * A standby cannot repair its catalog, so it checks that less often.
      *
-     * @param report hears the problems of a subject after each check
+     * @param report is called with the problems of a subject after each check
      */
     void start(BiConsumer<String, Optional<String>> report) {
         // Not a virtual thread: a stalled disk would block its carrier.

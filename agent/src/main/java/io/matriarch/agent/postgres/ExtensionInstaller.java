@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Installs the packages of declared extensions that this host lacks, on a thread of its own. Nothing waits for it, and the server stays as it
- * is: what would take another version of PostgreSQL is not installed.
+ * Installs the packages of declared extensions that this host lacks, on a thread of its own. No caller waits for it. A
+ * package that needs another version of PostgreSQL is not installed.
  */
 public final class ExtensionInstaller implements ExtensionSupply, AutoCloseable {
 
@@ -43,15 +43,15 @@ public final class ExtensionInstaller implements ExtensionSupply, AutoCloseable 
     }
 
     /**
-     * Begins to work.
+     * Starts the thread.
      *
-     * @param trouble hears what cannot be had, and why; nothing once all is there
+     * @param trouble is called with what cannot be installed and why, and with empty once nothing is missing
      */
     public static ExtensionInstaller start(Path workingDirectory, Consumer<Optional<String>> trouble) {
         return new ExtensionInstaller(Apt.of(workingDirectory), trouble);
     }
 
-    /** From now on {@code arrived} is run each time that something was installed. */
+    /** From now on {@code arrived} runs after each installation. */
     public void begin(Runnable arrived) {
         this.arrived = arrived;
     }
@@ -76,7 +76,7 @@ public final class ExtensionInstaller implements ExtensionSupply, AutoCloseable 
         }
     }
 
-    /** Whatever is wished then, or the same once more: somebody may have seen to what was in the way. */
+    /** The next request, or the same one after a pause: an operator may have fixed the cause of a failure. */
     private Optional<Wish> next(Optional<Wish> before) throws InterruptedException {
         var next = wishes.poll(AGAIN.toMillis(), TimeUnit.MILLISECONDS);
         return next == null ? before : next;
@@ -92,7 +92,7 @@ public final class ExtensionInstaller implements ExtensionSupply, AutoCloseable 
         }
     }
 
-    /** Installs what is missing, and returns what could not be. */
+    /** Installs what is missing, and returns the failures. */
     private List<String> problems(Wish wish, List<String> installed) {
         var lacking = wish.extensions().stream()
                 .filter(extension -> !wish.programs().hasExtension(extension))
@@ -139,7 +139,7 @@ public final class ExtensionInstaller implements ExtensionSupply, AutoCloseable 
         return problem.map(why -> "apt-get install %s: %s".formatted(name, why));
     }
 
-    /** Ends the work, but for what is being installed: that goes on, whatever becomes of this process. */
+    /** Ends the thread. An installation in progress goes on, even if the agent exits. */
     @Override
     public void close() {
         wishes.add(Optional.empty());

@@ -2,17 +2,17 @@ package io.matriarch.agent.postgres;
 
 import java.util.Collection;
 
-/** Sees to it that the host has what declared extensions need. */
+/** Provides the host with the packages that declared extensions need. */
 interface ExtensionSupply {
 
-    /** Leaves that to people. */
+    /** Leaves the installation to an operator. */
     ExtensionSupply NONE = (_, _) -> false;
 
     /**
-     * From now on the host shall have these; returns at once.
+     * Requests these extensions, and returns at once.
      *
      * @param programs of the server that needs them
-     * @return whether some may still come
+     * @return whether some may still be installed
      */
     boolean mayCome(Collection<String> extensions, Programs programs);
 }

@@ -8,26 +8,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether a server can stream from a leader, by what both know of their pasts. Pure. */
+/** Whether a server can stream from an upstream, judged by their timeline histories and WAL positions. Pure. */
 public final class Fitness {
 
     private Fitness() {}
 
     /**
-     * A server's past and where it stands.
+     * A server's timeline history and the end of its WAL.
      *
-     * @param end of the WAL it has, in whole records
-     * @param receives whether it is a standby, and may get more that others have written
+     * @param end the end of its last complete record
+     * @param receives whether it is a standby, which may still receive more WAL
      */
     public record Past(SystemIdentifier system, TimelineHistory history, Lsn end, boolean receives) {
 
-        /** Of one that writes its WAL itself, or whose end is all that matters. */
+        /** For a server that writes its own WAL, or where only the end matters. */
         public Past(SystemIdentifier system, TimelineHistory history, Lsn end) {
             this(system, history, end, false);
         }
     }
 
-    /** A stretch of a timeline. */
+    /** The range of WAL on one timeline. */
     public record Stretch(Timeline timeline, Lsn begin, Lsn end) {
         boolean beginsLike(Stretch other) {
             return timeline.equals(other.timeline) && begin.equals(other.begin);
@@ -35,9 +35,9 @@ public final class Fitness {
     }
 
     /**
-     * {@code ours} fits when all of it is part of the leader's past: it is on a timeline that the leader was on too, and left
-     * no earlier than {@code ours} ends. That two timelines are the same is known from their numbers and where they begin alone;
-     * {@link #sameUpTo} says what is still to be compared.
+     * {@code ours} can stream if all its WAL is in the upstream's history: it is on a timeline that the upstream was on
+     * too, and did not leave before {@code ours} ends. Timelines are compared only by number and start; {@link
+     * #sameUpTo} says which WAL still has to be compared.
      */
     public static Fit of(Past ours, Past leader) {
         if (!ours.system().equals(leader.system())) {
@@ -65,7 +65,7 @@ public final class Fitness {
         return new Fit.OtherFork(alike ? mine.get(common - 1).begin() : forkedAt, ours.end());
     }
 
-    /** Up to where, as {@code fit} has it, our WAL and the leader's are the same; empty when nothing of the kind is claimed. */
+    /** The position up to which {@code fit} claims that both servers have the same WAL; empty if it claims none. */
     public static Optional<Lsn> sameUpTo(Fit fit, Past ours) {
         return switch (fit) {
             case Fit.CanStream _, Fit.InArchive _, Fit.BlocksCommits _ -> Optional.of(ours.end());
@@ -75,14 +75,14 @@ public final class Fitness {
         };
     }
 
-    /** What is left of {@code fit} when the WAL before {@link #sameUpTo} is not the same after all. */
+    /** The result if the WAL before {@link #sameUpTo} turns out to differ. */
     public static Fit.OtherFork forked(Past ours, Past leader) {
         var mine = stretches(ours.history(), ours.end());
         var common = common(mine, stretches(leader.history(), leader.end()));
         return new Fit.OtherFork(common == 0 ? Lsn.ZERO : mine.get(common - 1).begin(), ours.end());
     }
 
-    /** Up to where two servers have the same WAL by their histories. */
+    /** The position up to which two servers have the same WAL, according to their timeline histories. */
     public static Lsn commonEnd(Past ours, Past theirs) {
         var mine = stretches(ours.history(), ours.end());
         var others = stretches(theirs.history(), theirs.end());

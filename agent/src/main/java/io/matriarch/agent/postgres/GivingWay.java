@@ -18,30 +18,31 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Brings a leader to where nothing is left to do but to kill it, for a standby that takes over: nobody writes any more, and the successor has
- * all WAL on its disk.
+ * Demotes a primary in a switchover, up to the point where it only has to be killed: no session writes any more, and
+ * the successor has flushed all WAL.
  *
- * <p>PostgreSQL's own shutdown takes several times as long, and clients wait for its end: it writes a checkpoint, sends everything to every
- * standby, and with an archive fills a WAL file up, sends that, and archives it. None of that is needed by whoever takes over.
+ * <p>PostgreSQL's own shutdown takes several times as long, and clients wait for it: it writes a checkpoint, sends all
+ * WAL to every standby, and with an archive also switches, sends and archives the last segment. The successor needs
+ * none of that.
  */
 final class GivingWay {
 
     private static final Duration ANSWER = Duration.ofMillis(500);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
-    /** Parallel workers end only while the postmaster looks after them. */
+    /** Parallel workers exit only while the postmaster runs. */
     private static final Duration FIRST_CALL = Duration.ofMillis(100);
 
     private static final Duration LAST_CALL = Duration.ofMillis(300);
     private static final Duration SHIPPING = Duration.ofSeconds(1);
 
-    /** Where a page is full, the next record begins behind the header of the next one. */
+    /** After a full page, the next record begins behind the header of the next page. */
     private static final int PAGE_BYTES = 8192;
 
     private static final int PAGE_HEADER_BYTES = 40;
 
     /**
-     * Those that write nothing for a client, and this session. Who is still logging in is in no view of PostgreSQL before version 18, so it is
-     * the others that are looked for among the processes.
+     * The processes that write nothing for a client, and this session. Before PostgreSQL 18 no view shows a backend
+     * that is still logging in, so all other children of the postmaster are terminated.
      */
     private static final String KEPT = """
             SELECT pid FROM pg_catalog.pg_stat_activity
@@ -49,7 +50,7 @@ final class GivingWay {
                OR backend_type IN ('walsender', 'checkpointer', 'background writer', 'walwriter', 'archiver',
                                    'autovacuum launcher', 'logical replication launcher', 'io worker', 'walsummarizer')""";
 
-    /** Also what was committed without waiting for the disk is on it after that. */
+    /** Also flushes asynchronous commits. */
     private static final String FLUSH = """
             SELECT pg_catalog.pg_logical_emit_message(true, 'matriarch', '')""";
 
@@ -66,7 +67,7 @@ final class GivingWay {
         this.waiting = waiting;
     }
 
-    /** Where its WAL ends; empty when that could not be brought about, and the server has to be shut down. */
+    /** Returns the end of WAL; empty if this has failed, and the server has to be shut down. */
     Optional<Lsn> to(InstanceId successor) {
         if (!streams(successor, Lsn.ZERO)) {
             return Optional.empty();
@@ -77,8 +78,7 @@ final class GivingWay {
                 () -> kept().filter(kept -> end(kept).stream().noneMatch(GivingWay::isParallelWorker))
                         .isPresent());
         postmaster.signal(Signal.STOP);
-        // From here on nobody can come to be: neither a process, nor the connection of a client that tries again and
-        // again.
+        // From here on no process is forked, so a client that keeps reconnecting gets no session.
         var end = kept().filter(kept -> waiting.until(
                         waiting.deadline(LAST_CALL),
                         BETWEEN_LOOKS,
@@ -124,7 +124,7 @@ final class GivingWay {
         return Optional.empty();
     }
 
-    /** Tells whoever could write to end; who has not ended yet. */
+    /** Sends SIGTERM to each process that could write, and returns those that were still running. */
     private List<Processes.Stat> end(Set<Long> kept) {
         var main = postmaster.running().orElse(0L);
         var others = processes.childrenOf(main).stream()
@@ -159,7 +159,7 @@ final class GivingWay {
         return pids;
     }
 
-    /** Whether nothing was written behind that, such as PostgreSQL notes for itself every now and then. */
+    /** Whether no record follows {@code end}. PostgreSQL writes some of its own from time to time. */
     private boolean isStill(Lsn end) {
         return sql.ask(ANSWER, connection -> position(connection, "insert"))
                 .toOptional()

@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a new, empty cluster of databases with initdb. */
+/** Creates an empty data directory with initdb. */
 final class InitDb {
 
     private static final Logger LOG = LoggerFactory.getLogger(InitDb.class);
@@ -38,7 +38,7 @@ final class InitDb {
         this.secrets = secrets;
     }
 
-    /** Makes it in {@code target}; the superuser's password goes through a file that is deleted afterwards. */
+    /** The superuser's password is passed in a file, which is deleted afterwards. */
     Outcome into(
             Path target,
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Path> wal,

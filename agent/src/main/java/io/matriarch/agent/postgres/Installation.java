@@ -48,9 +48,9 @@ final class Installation {
     private static final Logger LOG = LoggerFactory.getLogger(Installation.class);
 
     /**
-     * What a server is by its files.
+     * A server's role according to its files.
      *
-     * @param timeline on which a primary writes, when that can be told
+     * @param timeline of a primary, if it can be determined
      */
     record Role(ServerRole role, Optional<Timeline> timeline) {}
 
@@ -135,27 +135,28 @@ final class Installation {
     }
 
     /**
-     * The delay of a standby counts from when it streams for the first time on, and then also across restarts. PostgreSQL asks for WAL only
-     * once it has applied all that it has, so a copy that was late from the first would not stream before it is that late.
+     * A standby's delay begins when it first streams, and then survives restarts. PostgreSQL requests WAL only after
+     * replaying all that it has, so a clone that was delayed from the start would not stream until the delay had
+     * passed.
      */
     private boolean isDelayed() throws IOException {
         var file = home.data().resolve("postgresql.conf");
         return Files.exists(file) && Configuration.isDelayedIn(Files.readString(file));
     }
 
-    /** For whom commits wait, as far as the data directory was told. */
+    /** The value of synchronous_standby_names in postgresql.conf. */
     String waitsFor() throws IOException {
         var file = home.data().resolve("postgresql.conf");
         return Files.exists(file) ? Configuration.waitsForIn(Files.readString(file)) : Configuration.NOBODY;
     }
 
-    /** Everything around the data directory. */
+    /** Creates the directories, certificates and password file outside the data directory. */
     void prepare(ServerSettings settings) throws IOException {
         installCertificate(settings);
         login.writeFile(settings);
     }
 
-    /** What clients are shown who encrypt. */
+    /** Writes the certificates that TLS clients are shown. */
     void certify(ServerSettings settings) throws IOException {
         installCertificate(settings);
         certificate.make(settings);
@@ -174,8 +175,8 @@ final class Installation {
     }
 
     /**
-     * Everything in the data directory that is ours, as for a start in this role. For whom a primary waits stays as it is; a standby
-     * will wait for somebody, whom it has to be told, when the one it follows does.
+     * Writes all of Matriarch's files in the data directory, for a start in this role. A primary keeps its
+     * synchronous_standby_names. A standby of a primary in quorum mode gets a value that blocks all commits.
      */
     void configure(ServerSettings settings, StartAs role) throws IOException {
         var waitsFor = role instanceof StartAs.Standby(var upstream, var _)
@@ -184,7 +185,7 @@ final class Installation {
         configure(settings, role, waitsFor);
     }
 
-    /** The same, and says for whom commits wait. */
+    /** The same, with this synchronous_standby_names. */
     void configure(ServerSettings settings, StartAs role, String waitsFor) throws IOException {
         configure(settings, role, waitsFor, isDelayed());
     }
@@ -203,7 +204,7 @@ final class Installation {
         files.update(file, hold.filledIn(Configuration.withWaitsFor(text, waitsFor)));
     }
 
-    /** Changes whom consumers wait for. Returns whether the server has to read its configuration. */
+    /** Changes the standbys that logical consumers wait for. Returns whether the server has to reload. */
     boolean holdConsumers(ConsumerHold next, Waiting waiting) throws IOException {
         hold = next;
         var file = home.data().resolve("postgresql.conf");
@@ -253,12 +254,12 @@ final class Installation {
         configure(settings, configuredRole(), waitsFor());
     }
 
-    /** Until it next begins to stream. */
+    /** Removes the delay until the standby next begins to stream. */
     void endDelay(ServerSettings settings) throws IOException {
         configure(settings, configuredRole(), waitsFor(), false);
     }
 
-    /** A standby streams: from now on it applies WAL as late as it is declared to. */
+    /** Called when a standby streams: from now on it replays with its declared delay. */
     void beginDelay(ServerSettings settings) throws IOException {
         if (MemberSettings.delay(settings).isPresent() && isStandby() && !isDelayed()) {
             configure(settings, configuredRole(), waitsFor(), true);
@@ -269,7 +270,7 @@ final class Installation {
         certify(settings);
         new OwnerId(home, files).repeatInData(settings.instance().cluster());
         var configuration = configuration(settings, waitsFor, delays);
-        // libpq reads it at every connection: a WAL receiver that is just coming up gets to nobody any more.
+        // libpq reads the file at every connection, so even a WAL receiver that is just starting cannot log in.
         if (role instanceof StartAs.StandbyOfNobody) {
             login.emptyFile();
         } else {
@@ -314,7 +315,7 @@ final class Installation {
         signal("recovery.signal", role instanceof StartAs.PromotedAtStart);
     }
 
-    /** Takes back what somebody has altered and is decided here; returns whether a running server has to read its configuration. */
+    /** Undoes ALTER SYSTEM of parameters that Matriarch manages. Returns whether a running server has to reload. */
     boolean takeBackAlterations() throws IOException {
         return altered.cleanWhileRunning();
     }
@@ -328,7 +329,7 @@ final class Installation {
         return altered.alterations();
     }
 
-    /** What pgBackRest goes by; there need be no data directory. */
+    /** Writes pgBackRest's configuration. The data directory need not exist. */
     void configureBackups(ServerSettings settings) throws IOException {
         directories();
         configureBackups(settings, configuration(settings).sockets());
@@ -353,7 +354,7 @@ final class Installation {
         return home.data().resolve("pg_hba.conf");
     }
 
-    /** Writes who may connect, for what the server is now; returns whether that is something else than before. */
+    /** Writes pg_hba.conf for the server's present role, and returns whether it has changed. */
     synchronized boolean refreshAccess(ServerSettings settings) throws IOException {
         var wanted = hostBased(AccessRules.of(settings, account.name(), !isStandby()), settings);
         var hasNewPassword = LdapPasswordFile.write(home.data(), files, settings);
@@ -373,7 +374,7 @@ final class Installation {
         }
     }
 
-    /** Whether the file has the declared rules, and so a check of it is one of them. */
+    /** Whether pg_hba.conf has the declared rules, so that checking the file checks those. */
     synchronized boolean hasDeclaredAccess(ServerSettings settings) throws IOException {
         return Files.readString(access())
                 .equals(hostBased(AccessRules.of(settings, account.name(), !isStandby()), settings));
@@ -385,14 +386,17 @@ final class Installation {
         judgeAccess(settings, false);
     }
 
-    /** Of a dead postmaster; one whose process id is in use again would keep the next from starting. The directory is ours. */
+    /**
+     * Deletes the socket lock of a dead postmaster. If its process ID were reused, the lock would prevent the next
+     * start.
+     */
     void forgetSocketLock(ServerSettings settings) throws IOException {
         Files.deleteIfExists(configuration(settings)
                 .sockets()
                 .resolve(".s.PGSQL." + settings.cluster().port() + ".lock"));
     }
 
-    /** As what the data directory was configured last. */
+    /** The role that the data directory was last configured for. */
     StartAs configuredRole() throws IOException {
         var file = home.data().resolve("postgresql.conf");
         Optional<Upstream> upstream =
@@ -408,8 +412,8 @@ final class Installation {
     }
 
     /**
-     * What a running server is by its files. The end of recovery writes the history of a new timeline, whose number is above all that the
-     * server knows of, and only then takes standby.signal away.
+     * The role of a running server according to its files. The end of recovery first writes the history file of a new
+     * timeline, with the highest known number, and only then removes standby.signal.
      */
     Role role() {
         return isStandby()

@@ -29,7 +29,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The part of {@link WalStorage} that concerns discarding: it reads for {@link DiscardRule}, and publishes what was given up. */
+/**
+ * The part of {@link WalStorage} that concerns discarding WAL: it reads the facts for {@link DiscardRule}, and
+ * publishes which WAL was discarded.
+ */
 record LocalDiscards(
         Home home, OwnWal wal, Comparison comparison, Rejoining rejoining, GivenUpFile published, Waiting waiting) {
 
@@ -68,7 +71,9 @@ record LocalDiscards(
                 : discard;
     }
 
-    /** By the noted position alone, on the assumption that it came there by the upstream's history. */
+    /**
+     * Uses only the recorded position, and assumes that the server reached it along the upstream's timeline history.
+     */
     private WalStorage.Discard discardedUpTo(
             WalPosition end, LeaderHistory source, Fitness.Past theirs, DiscardRule.Grounds grounds) {
         var earlier = theirs.history().ancestors().stream()

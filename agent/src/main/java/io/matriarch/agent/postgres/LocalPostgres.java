@@ -79,7 +79,7 @@ public final class LocalPostgres implements PostgresServer {
     private final LocalUpgrade upgrade;
     private final WalStorage storage;
 
-    /** One whose host has the extensions that people have installed. */
+    /** For a host on which an operator installs the extensions. */
     public LocalPostgres(
             Home home, ServerSettings settings, OsAccount account, Ticker ticker, Pause pause, InstantSource clock) {
         this(home, settings, account, ExtensionSupply.NONE, ticker, pause, clock);
@@ -87,9 +87,9 @@ public final class LocalPostgres implements PostgresServer {
 
     /**
      * @param account under which PostgreSQL runs
-     * @param extensions who gets those that the host lacks
-     * @param ticker for every patience
-     * @param clock for the names of directories that are put aside
+     * @param extensions installs those that the host lacks
+     * @param ticker for all timeouts
+     * @param clock for the names of directories that are moved aside
      */
     public LocalPostgres(
             Home home,
@@ -164,7 +164,7 @@ public final class LocalPostgres implements PostgresServer {
         rejoining.finishRewind();
     }
 
-    /** Makes the certificate that clients are shown, unless it is there: a pooler needs it before there is a server. */
+    /** Creates the server's certificate unless it exists. PgBouncer needs it before the server starts. */
     public void certify() throws IOException {
         installation.certify(server.settings);
     }
@@ -174,7 +174,7 @@ public final class LocalPostgres implements PostgresServer {
         watch.start(report);
     }
 
-    /** From now on looks after slots, their consumers and subscriptions, and reports each condition under a name of its own. */
+    /** Starts watching slots, their consumers and subscriptions, and reports each condition under a name of its own. */
     public void watchReplication(BiConsumer<String, Optional<Condition>> report) {
         declarations.subscriptions().reportTo(report);
         slotWatch.start(report);
@@ -207,7 +207,7 @@ public final class LocalPostgres implements PostgresServer {
         disks.start();
     }
 
-    /** Deletes the reserve files and lifts a refusal of writes, for good. */
+    /** Permanently deletes the reserve files and allows writes again. */
     public void releaseDisks() {
         disks.retire();
     }
@@ -382,7 +382,7 @@ public final class LocalPostgres implements PostgresServer {
             server.working.forget();
             if (end.isPresent()) {
                 wal.saw(end.get());
-                // The postmaster stands still, and starts no others.
+                // The postmaster is stopped (SIGSTOP), so it forks no new process.
                 postmaster
                         .running()
                         .map(server.processes::childrenOf)

@@ -32,19 +32,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All that a report says of a running server, in one round trip. For one thread at a time. */
+/** Queries the whole status of a running server in one round trip. For one thread at a time. */
 final class Look {
 
     /**
-     * A primary's timeline is in the name of the WAL file it writes; pg_control follows a promotion only with the next
-     * checkpoint. A standby's is the newest of what it receives, must replay, and has checkpointed; once its stream is cut, the
-     * newest that it has received WAL of, which is in the names of its WAL files and nowhere else. One without a history has not
-     * begun: its promotion was cut short.
+     * A primary's timeline is in the name of the WAL file that it writes; pg_control shows a promotion only after the
+     * next checkpoint. A standby's is the newest of those that it receives, must replay, and has checkpointed. Once its
+     * stream has ended, only the names of its WAL files show the newest timeline that it has received. A timeline
+     * without a history file is ignored: its promotion was interrupted.
      *
-     * <p>A standby that has not streamed since it started does not say where its WAL ends, only how much of that it has applied.
+     * <p>A standby that has not streamed since its start reports only its replay position, not the end of its WAL.
      *
-     * <p>Who streams comes first: where a primary's WAL ends is not from before that ({@code Acknowledgements} rests on it). Likewise the replay
-     * position is read before the WAL receiver's row, so that it exceeds {@code latest_end_lsn} only if the upstream has less WAL.
+     * <p>The standbys are read first, so the primary's WAL position is never older than that list ({@code
+     * Acknowledgements} relies on this). Likewise the replay position is read before the WAL receiver's row, so it
+     * exceeds {@code latest_end_lsn} only if the upstream has less WAL.
      *
      * <p>No view is read, because any role can queue an exclusive lock on one. Every login needs pg_database anyway.
      */
@@ -120,7 +121,7 @@ final class Look {
 
     private volatile String longTransactions = "";
 
-    /** @param parameters what was found in earlier looks */
+    /** @param parameters caches the pending parameters between queries */
     Look(PendingParameters parameters) {
         this.parameters = parameters;
     }
@@ -187,7 +188,7 @@ final class Look {
         }
     }
 
-    /** Those of the last look, for any thread. */
+    /** As of the last query. For any thread. */
     List<String> longTransactions() {
         return longTransactions.lines().toList();
     }
@@ -288,7 +289,7 @@ final class Look {
         return Optional.ofNullable(text).map(Lsn::parse);
     }
 
-    /** Whatever streams on behalf of us was given an address; a name would be somebody else's doing. */
+    /** The agent configures only addresses, so a host name comes from a setting that it has not written. */
     private static Optional<NodeAddress> address(@Nullable String host) {
         try {
             return Optional.ofNullable(host).map(NodeAddress::new);

@@ -24,7 +24,9 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What the jobs of {@link LocalPostgres} share: one server's files, processes and session, and the settings that are in force. */
+/**
+ * What the parts of {@link LocalPostgres} share: one server's files, processes and session, and the settings in force.
+ */
 final class ManagedServer {
 
     /** The timeout of a short statement or signal. */
@@ -74,7 +76,7 @@ final class ManagedServer {
                 waiting);
     }
 
-    /** Work on a server of which no process may be left. */
+    /** Runs work that requires that no process of the server is left. */
     Outcome during(@Nullable ServerState state, Work work) {
         var left = processes.all();
         if (!left.isEmpty()) {
@@ -106,7 +108,10 @@ final class ManagedServer {
         return programs(inspection.version());
     }
 
-    /** Those that data need; before there are any the declared ones, or else the newest (ADR 16). */
+    /**
+     * The binaries of the data directory's version. Without data, those of the declared version, or else the newest
+     * (ADR 16).
+     */
     private Programs.Search programs(Optional<Integer> ofData) {
         var directories = home.binDirectories();
         if (ofData.isPresent()) {

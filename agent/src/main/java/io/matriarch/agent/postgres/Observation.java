@@ -12,7 +12,7 @@ import io.matriarch.protocol.id.Timeline;
 import java.util.List;
 import java.util.Optional;
 
-/** What to report of a server that gave no answer, or does not run. Pure. */
+/** Builds the report of a server that did not answer or does not run. Pure. */
 public final class Observation {
 
     /** SQLSTATE of a server that starts up or shuts down. */
@@ -23,10 +23,10 @@ public final class Observation {
     private Observation() {}
 
     /**
-     * Of a server whose processes live.
+     * For a server whose processes are alive.
      *
      * @param answered whether it has accepted a connection since it was started, or may have
-     * @param onDisk what it is by its files
+     * @param onDisk its role according to its files
      */
     static PostgresReport silent(Sql.Answer<PostgresReport> answer, boolean answered, Installation.Role onDisk) {
         var state = silentState(answer, answered);
@@ -56,10 +56,10 @@ public final class Observation {
     }
 
     /**
-     * Of a server of which no process is left.
+     * For a server of which no process is left.
      *
-     * @param onPurpose whether we have stopped or fenced it
-     * @param end of the WAL on disk, when it was looked for
+     * @param onPurpose whether the agent has stopped or fenced it
+     * @param end of the WAL on disk, if that was determined
      */
     public static PostgresReport ended(DataDirectory directory, boolean onPurpose, Optional<Lsn> end) {
         return switch (directory) {
@@ -85,7 +85,7 @@ public final class Observation {
         };
     }
 
-    /** Of a server whose main process is gone while others are not. */
+    /** For a server whose postmaster is gone while other processes are left. */
     static PostgresReport leftovers(List<Processes.Stat> left) {
         return report(
                 ServerState.UNKNOWN,

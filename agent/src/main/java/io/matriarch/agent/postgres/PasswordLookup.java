@@ -3,10 +3,10 @@ package io.matriarch.agent.postgres;
 import io.matriarch.agent.postgres.internal.catalog.PasswordLookupFunction;
 
 /**
- * What a database tells its pooler of roles that nobody has declared: how each proves who it is. PostgreSQL keeps that from everybody but
- * superusers, so a function of theirs answers, to one role only, and never about a superuser, a role that may copy everything, or one that
- * is declared to stay away from the pooler. Default privileges may let others call it too: it looks at who has logged in, and takes nothing,
- * type or function, from a schema in which they could have put their own.
+ * PgBouncer's auth_query, by which it gets the password verifiers of roles that are not declared. Only superusers may
+ * read those, so a SECURITY DEFINER function returns them. It answers only one role, and never about a superuser, a
+ * replication role, or a role that is declared not to use PgBouncer. Default privileges may let other roles call it, so
+ * it checks the session user. It uses no type or function from a schema that they could write to.
  *
  * @see <a href="https://www.pgbouncer.org/config.html#auth_query">auth_query</a>
  */

@@ -22,29 +22,26 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One server and its data directory. Calls block and are made from virtual threads. {@link #kill} and {@link #observe} may be
- * called while another call runs, and {@link #drift}; so may {@link #fitFor}, {@link #checkpoint} and {@link #discardReplaced}, one of them at a
- * time: a promotion may not have to wait for a leader that does not answer or for a directory that is long to delete. All
- * others are made one at a time.
+ * One PostgreSQL server and its data directory. Calls block and are made from virtual threads. {@link #kill}, {@link
+ * #observe} and {@link #drift} may run beside any other call. So may {@link #fitFor}, {@link #checkpoint} and {@link
+ * #discardReplaced}, one of them at a time: a promotion must not wait for an unreachable primary or a slow deletion.
+ * All other calls are made one at a time.
  */
 public interface PostgresServer extends AutoCloseable {
 
-    /** What lies on disk; reads pg_control, starts nothing. */
+    /** Describes the data directory. It reads pg_control and starts nothing. */
     DataDirectory inspect();
 
-    /**
-     * initdb with checksums, our configuration and pg_hba.conf; the superuser gets its password from a file, not an argument. Where the
-     * cluster is declared to begin with another's data, a backup of that.
-     */
+    /** Runs initdb and writes the configuration files. With {@code pg_pitr} it restores that backup instead. */
     Outcome initialize(Consumer<Progress> progress);
 
     /**
-     * Copies {@code source}, which is {@code leader} or a standby of it, into a fresh directory beside the old one and swaps them only
-     * when the copy is whole. What was there before is kept as a sibling until {@link #discardReplaced}.
+     * Clones {@code source}, which is {@code leader} or one of its standbys, into a new directory, and swaps that in
+     * only when it is complete. The previous directory is kept beside it until {@link #discardReplaced}.
      */
     Outcome cloneFrom(Upstream source, Upstream leader, Consumer<Progress> progress);
 
-    /** The same with the leader itself. */
+    /** Clones the primary itself. */
     default Outcome cloneFrom(Upstream leader, Consumer<Progress> progress) {
         return cloneFrom(leader, leader, progress);
     }
@@ -53,12 +50,15 @@ public interface PostgresServer extends AutoCloseable {
     void discardReplaced();
 
     /**
-     * Makes a stopped data directory of a former primary fit to follow {@code leader} with pg_rewind. The WAL from the point of
-     * divergence on is copied to a quarantine directory first.
+     * Rewinds a stopped former primary with pg_rewind so that it can follow {@code leader}. The WAL from the point of
+     * divergence on is quarantined first.
      */
     Outcome rewindTo(Upstream leader);
 
-    /** Whether this stopped or running standby can simply stream from {@code leader}, by the leader's timeline history. */
+    /**
+     * Compares the timeline history of this stopped or running server with that of {@code leader}, to tell whether it
+     * can stream.
+     */
     Fit fitFor(Upstream leader);
 
     /** Starts as primary. Returns once the process runs; {@link #observe} tells when it accepts connections. */
@@ -68,27 +68,25 @@ public interface PostgresServer extends AutoCloseable {
     Outcome startStandby(Upstream leader);
 
     /**
-     * Starts a stopped standby as a standby of nobody (empty primary_conninfo), so that {@link #promote} can follow: removing
-     * standby.signal instead would start it without a new timeline. Or {@link #follow}, once it is known whose WAL it may receive. Returns once
-     * the process runs.
+     * Starts a stopped standby without an upstream (empty primary_conninfo), and returns once the process runs. Next
+     * comes {@link #follow}, or {@link #promote}: removing standby.signal instead would start it without a new
+     * timeline.
      */
     Outcome startAlone();
 
     /** A standby streams from {@code leader} from now on, without a restart. */
     Outcome follow(Upstream leader);
 
-    /**
-     * A running standby streams from nobody from now on. Once this is done, nothing that a primary sends reaches it, and it
-     * acknowledges nothing.
-     */
+    /** Disconnects a running standby from its upstream. Once this is done, it receives and acknowledges no more WAL. */
     Outcome detach();
 
     /**
-     * From now on, or from the next start on, a commit waits for acknowledgements of these standbys under their names of this epoch.
-     * Done once every process that comes to be knows, and on a running primary also once WAL was written after each that was there
-     * had been told.
+     * Makes commits wait for these standbys, under their application names of this epoch; on a stopped server from the
+     * next start on. It is done once every new process has the setting, and on a running primary once WAL was written
+     * after all existing processes were signaled.
      *
-     * @param first whether commits may have waited for nobody until now: then it takes a checkpoint to know that they wait
+     * @param first whether commits may have waited for no standby until now; then only a checkpoint proves that they
+     *     wait
      */
     Counted count(Epoch epoch, StandbySet standbys, boolean first);
 
@@ -102,48 +100,54 @@ public interface PostgresServer extends AutoCloseable {
     Outcome promote(Duration patience, Timeline least);
 
     /**
-     * Fast shutdown, after which every process is gone; immediate, then killed, when {@code patience} runs out. A standby that
-     * does not take its WAL may not hold it up.
+     * A fast shutdown, after which no process is left. When {@code patience} expires it becomes an immediate shutdown,
+     * and then a kill. A standby that receives no WAL does not delay it.
      *
-     * @param successor a standby that takes over: it gets everything, nobody else need, and the server ends by being killed
+     * @param successor the standby that takes over; only this one has to receive all WAL, and the server is then killed
      */
     Outcome stop(Duration patience, Optional<InstanceId> successor);
 
-    /** The same where nobody waits to take over. */
+    /** The same without a successor. */
     default Outcome stop(Duration patience) {
         return stop(patience, Optional.empty());
     }
 
-    /** Ends every process of this data directory at once and returns when none is left: the fence. */
+    /** Fences the server: kills every process of this data directory, and returns when none is left. */
     Outcome kill();
 
     /** Whether no process of this data directory can run before it gets SIGCONT. */
     boolean isFrozen();
 
-    /** @param endsFile whether a cluster with an archive begins another WAL file, which has the last one archived */
+    /**
+     * @param endsFile whether a cluster with an archive also switches to a new WAL segment, so that the last one is
+     *     archived
+     */
     Outcome checkpoint(boolean endsFile);
 
-    /** The same in the midst of a file. */
+    /** The same without switching the WAL segment. */
     default Outcome checkpoint() {
         return checkpoint(false);
     }
 
     /**
-     * Commits something that leaves no row behind and waits for the local disk, for nobody else. TimedOut when nothing was said for a
-     * long time, or the server could not be reached: it returns when PostgreSQL does.
+     * A heartbeat write: commits a WAL record that leaves no row, and waits only for the local disk. It blocks as long
+     * as PostgreSQL does. TimedOut means no answer for a long time, or an unreachable server.
      */
     Outcome commit();
 
     /**
-     * The same, and waits for these standbys under their names of this epoch: done only when PostgreSQL counts by them, and enough of
-     * them have acknowledged.
+     * The same as a synchronous commit. It is done only if synchronous_standby_names lists these standbys with this
+     * epoch, and enough of them have acknowledged.
      */
     Outcome commit(Epoch epoch, StandbySet standbys);
 
-    /** A look at processes and SQL, at most {@code patience} long. What does not answer is UNKNOWN in its parts, not stopped. */
+    /**
+     * A health check by processes and SQL that takes at most {@code patience}. A server that does not answer is
+     * reported as UNKNOWN, not as stopped.
+     */
     PostgresReport observe(Duration patience);
 
-    /** Adopts a running server of this data directory, as after a restart of the agent; empty when none runs. */
+    /** Adopts a running server of this data directory, as after a restart of the agent. False if none runs. */
     boolean adopt();
 
     /** Whether its configuration is known to have no synchronous set of quorum mode. Commits may still be held for {@code pg_rpo}. */
@@ -152,18 +156,22 @@ public interface PostgresServer extends AutoCloseable {
     /** While this is on, {@link #observe} corrects nothing that it finds. */
     void handsOff(boolean on);
 
-    /** Called, from any thread, when the postmaster ends by itself or otherwise; before another is started, or not at all. */
+    /**
+     * The listener is called from any thread when the postmaster exits for any reason: before the next one starts, or
+     * not at all.
+     */
     void onExit(Runnable listener);
 
-    /** Which of its processes has ended the server, by its log. */
+    /** The process whose death has ended the server, according to its log. */
     Optional<String> exitCause();
 
     /** The end of the last valid WAL record on disk of a stopped server; empty when it cannot be told. */
     Optional<Lsn> endOfWal();
 
     /**
-     * Physical slots for these members, others of ours dropped; those of a standby keep no WAL before they are used. A primary
-     * also puts Matriarch's own roles in order. It changes users' roles and databases only right after initdb, or under an {@link #order}.
+     * Creates physical slots for the members, and drops those of former members. A standby's slots retain no WAL until
+     * they are used. A primary also repairs Matriarch's own roles. It changes users' roles and databases only right
+     * after initdb, or under an {@link #order}.
      */
     Outcome converge();
 
@@ -176,22 +184,25 @@ public interface PostgresServer extends AutoCloseable {
     /** The agent's present assignment. Returns at once. */
     void assigned(Assignment assignment);
 
-    /** The oldest transactions of clients at the last observation, for people. */
+    /** Describes the clients' oldest transactions at the last health check. */
     List<String> longTransactions();
 
-    /** What of that somebody has changed by hand on a primary since, with the OIDs of those of {@code drops} that exist; changes nothing. */
+    /**
+     * How a primary's roles and databases differ from the declaration, with the OIDs of those of {@code drops} that
+     * exist. It changes nothing.
+     */
     DriftReport drift(Duration patience, List<CatalogObject> drops);
 
     /**
-     * Puts what {@link Backups#restore} has made under this operation in the place of a stopped server's data directory, which is kept
-     * beside it until somebody deletes it. Done as well when that was done before.
+     * Replaces a stopped server's data directory by what {@link Backups#restore} has built for this operation. The
+     * previous directory stays until an operator deletes it. Repeating the call does no harm.
      */
     Outcome takeRestored(OperationId restore);
 
     /** Deletes the data directory of a stopped server. */
     Outcome deleteData();
 
-    /** Takes over settings, members or passwords: rewrites configuration files and reloads a running server. */
+    /** Applies new settings, members or passwords: rewrites the configuration files and reloads a running server. */
     Outcome reconfigure(ServerSettings settings);
 
     @Override
@@ -200,10 +211,11 @@ public interface PostgresServer extends AutoCloseable {
     /**
      * Where to stream, clone and rewind from.
      *
-     * @param epoch whose acknowledgements it counts, or did earlier in that epoch; absent otherwise
-     * @param onlyAsPrimary whether nothing is to be streamed from it while it is a standby. A standby that nobody can tell of the next leader
-     *     goes on looking for its last one. That one may follow another by then, on a timeline of the same number that forked off elsewhere, and
-     *     PostgreSQL would write its WAL over what is there
+     * @param epoch the epoch of the application names in its synchronous_standby_names; absent if it has had no
+     *     synchronous standbys in this epoch
+     * @param onlyAsPrimary whether to stream only while it is a primary. An unreachable standby keeps connecting to its
+     *     last primary. That server may since follow another one, on a different fork with the same timeline ID, and
+     *     PostgreSQL would overwrite the standby's WAL with that fork's
      * @param catchUp what the standby has to do before it can stream
      */
     record Upstream(
@@ -214,16 +226,16 @@ public interface PostgresServer extends AutoCloseable {
             boolean onlyAsPrimary,
             CatchUp catchUp) {
 
-        /** One from which a standby can stream as it is. */
+        /** An upstream that needs no catching up. */
         public Upstream(String instance, NodeAddress address, int port, Optional<Epoch> epoch, boolean onlyAsPrimary) {
             this(instance, address, port, epoch, onlyAsPrimary, CatchUp.NONE);
         }
-        /** One that waits for nobody. */
+        /** An upstream without synchronous standbys. */
         public Upstream(String instance, NodeAddress address, int port) {
             this(instance, address, port, Optional.empty());
         }
 
-        /** One that may be a standby as well. */
+        /** An upstream that may also be a standby. */
         public Upstream(String instance, NodeAddress address, int port, Optional<Epoch> epoch) {
             this(instance, address, port, epoch, false);
         }
@@ -233,7 +245,7 @@ public interface PostgresServer extends AutoCloseable {
             return address.equals(other.address) && port == other.port;
         }
 
-        /** The same, from which nothing is streamed while it is a standby. */
+        /** The same, streamed from only while it is a primary. */
         public Upstream asPrimary() {
             return new Upstream(instance, address, port, epoch, true, catchUp);
         }
@@ -254,26 +266,27 @@ public interface PostgresServer extends AutoCloseable {
     }
 
     /**
-     * How {@link #count} went.
+     * The result of {@link #count}.
      *
-     * @param barrier the end of the WAL then, on a running primary: a standby that has so much was asked by the new count
+     * @param barrier the end of WAL on a running primary; a standby that has flushed this much acknowledges under the
+     *     new setting
      */
     record Counted(Outcome outcome, Optional<Lsn> barrier) {}
 
-    /** What lies in the data directory. */
+    /** What the data directory contains. */
     sealed interface DataDirectory {
         /** Nothing, or an empty directory. */
         record Absent() implements DataDirectory {}
 
-        /** Something that is no whole data directory; never deleted, only moved aside. */
+        /** An incomplete or damaged data directory. It is never deleted, only moved aside. */
         record Unusable(String why) implements DataDirectory {}
 
         /**
-         * A whole one.
+         * A complete data directory.
          *
          * @param timeline on which its WAL ends
-         * @param checkpointTimeline that of its last checkpoint, older than that for a while after a promotion; pg_rewind of
-         *     PostgreSQL 15 looks at this one
+         * @param checkpointTimeline that of its last checkpoint, which lags for a while after a promotion; pg_rewind of
+         *     PostgreSQL 15 uses this one
          * @param standby whether it starts as a standby (standby.signal)
          * @param cleanlyShutDown by pg_control
          * @param checkpoint the last checkpoint's redo position
@@ -290,7 +303,7 @@ public interface PostgresServer extends AutoCloseable {
                 Optional<OperationId> restoredBy)
                 implements DataDirectory {
 
-            /** One that was never restored. */
+            /** A data directory that was never restored. */
             public Present(
                     SystemIdentifier system,
                     Timeline timeline,
@@ -312,62 +325,62 @@ public interface PostgresServer extends AutoCloseable {
         }
     }
 
-    /** How far a long work has come. */
+    /** The progress of a long task. */
     record Progress(long doneBytes, Optional<Long> totalBytes, Optional<Recovered> recovered) {
 
-        /** Of any work but a recovery. */
+        /** For any task but a recovery. */
         public Progress(long doneBytes, Optional<Long> totalBytes) {
             this(doneBytes, totalBytes, Optional.empty());
         }
     }
 
-    /** How a work ended. */
+    /** How a task ended. */
     sealed interface Outcome {
         record Done() implements Outcome {}
 
-        /** It did not work; {@code why} quotes the program. */
+        /** It failed; {@code why} quotes the program. */
         record Failed(String why) implements Outcome {}
 
-        /** It is not known whether it worked. */
+        /** The outcome is unknown. */
         record TimedOut(String what) implements Outcome {}
     }
 
-    /** Whether a data directory fits below a leader. */
+    /** Whether a data directory can stream from an upstream. */
     sealed interface Fit {
         /** It can stream. */
         record CanStream() implements Fit {}
 
-        /** The leader has removed the WAL that this one needs next, and the WAL archive has it. */
+        /** The upstream has removed the WAL that this server needs next, but the archive has it. */
         record InArchive() implements Fit {}
 
         /**
-         * It can stream once its replay goes on, which is paused or in a recovery conflict; and commits on the leader wait for it.
-         * PostgreSQL starts a WAL receiver only when it has applied all the WAL that it has.
+         * It can stream once its replay goes on, which is paused or in a recovery conflict; and commits on the primary
+         * wait for it. PostgreSQL starts a WAL receiver only when it has replayed all the WAL that it has.
          */
         record BlocksCommits() implements Fit {}
 
-        /** It has WAL that the leader's history lacks. */
+        /** It has WAL that is not in the upstream's timeline history. */
         record Diverged(Lsn forkedAt, Lsn ours) implements Fit {}
 
         /**
-         * Both went on under the same timeline number, and not together: two were promoted from one place without knowing of each
-         * other. PostgreSQL tells timelines apart by their numbers alone, so pg_rewind finds nothing to do or the wrong place, and
-         * a standby would stream WAL that does not follow from its own. Only a copy helps.
+         * The servers are on different forks with the same timeline ID, because two were promoted without knowing of
+         * each other. PostgreSQL compares timelines only by number, so pg_rewind finds no divergence or the wrong one,
+         * and a standby would stream WAL that does not continue its own. Only a clone helps.
          *
-         * @param forkedAt where this timeline of two histories begins, or before
+         * @param forkedAt at or before the start of that timeline
          */
         record OtherFork(Lsn forkedAt, Lsn ours) implements Fit {}
 
         /**
-         * It has WAL that the leader may still get: that one is a standby, too, and part of the same history. It says nothing of what
-         * will be once that one leads.
+         * It has WAL that the upstream may still receive, because that is a standby with the same timeline history. The
+         * result may be different after the upstream's promotion.
          */
         record Ahead(Lsn theirs, Lsn ours) implements Fit {}
 
-        /** The leader no longer has the WAL that this one needs next: only a copy helps. */
+        /** The upstream has removed the WAL that this server needs next, so only a clone helps. */
         record WalRemoved(String why) implements Fit {}
 
-        /** Another system identifier: never touch it. */
+        /** It has another system identifier, and must not be changed. */
         record Foreign(SystemIdentifier theirs) implements Fit {}
 
         /**
@@ -383,8 +396,8 @@ public interface PostgresServer extends AutoCloseable {
         }
 
         /**
-         * The leader answers, and where the WAL here ends is not known: the server accepts no connections, or it is stopped and its WAL
-         * cannot be read.
+         * The upstream answers, but the end of the local WAL is unknown: the server accepts no connections, or it is
+         * stopped and its WAL is unreadable.
          *
          * @param advancing whether it is recovering, and has made progress since the last check
          */

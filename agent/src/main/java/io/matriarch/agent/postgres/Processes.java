@@ -13,9 +13,9 @@ import java.util.Optional;
 /**
  * The processes of a data directory, found in {@code /proc}.
  *
- * <p>PostgreSQL's processes keep PGDATA as their working directory for life, also when they have called {@code setsid} and when
- * their postmaster is dead; process groups and parents tell less. A shell in which somebody has changed into PGDATA is told from
- * them by its terminal.
+ * <p>PostgreSQL's processes always keep PGDATA as their working directory, even after {@code setsid} or the death of
+ * their postmaster. Process groups and parents are less reliable. An operator's shell in PGDATA is recognized by its
+ * terminal.
  */
 public final class Processes {
 
@@ -24,11 +24,11 @@ public final class Processes {
     /**
      * Part of {@code /proc/<pid>/stat}.
      *
-     * @param startedTicks when it was started, after the boot: a number that is used again is another process's
+     * @param startedTicks its start time since boot, which reveals a reused process ID
      */
     public record Stat(long pid, String command, char state, long parent, long terminal, long startedTicks) {
 
-        /** @throws IllegalArgumentException when it is no such line */
+        /** @throws IllegalArgumentException if the line is malformed */
         static Stat parse(String line) {
             // The name is in parentheses and may itself contain anything, parentheses too.
             var open = line.indexOf('(');
@@ -50,14 +50,14 @@ public final class Processes {
             return state == 'Z' || state == 'X';
         }
 
-        /** Whether it stands still (SIGSTOP) and hears no signal but SIGKILL. */
+        /** Whether it is stopped (SIGSTOP), and so handles no signal but SIGKILL. */
         public boolean isStopped() {
             return state == 'T';
         }
     }
 
     /**
-     * All live processes that work in {@code home}, those whose parent is another first. Asks no disk.
+     * All live processes with the working directory {@code home}, parents before their children. It reads no disk.
      *
      * @param home a data directory, without links in its path
      */
@@ -89,17 +89,17 @@ public final class Processes {
         }
     }
 
-    /** The process of that number, unless it has ended; one that waits to be reaped has. */
+    /** The process with that ID, unless it has exited or is a zombie. */
     public static Optional<Stat> alive(long pid) {
         return stat(pid).filter(stat -> !stat.isGone());
     }
 
-    /** Whether there is a process of that number that has not ended. */
+    /** Whether a process with that ID runs. */
     public static boolean isAlive(long pid) {
         return alive(pid).isPresent();
     }
 
-    /** Whether that process, and not one that has its number now, has not ended. */
+    /** Whether that same process still runs; false if its ID was reused. */
     public static boolean isAlive(Stat process) {
         return alive(process.pid())
                 .filter(now -> now.startedTicks() == process.startedTicks())

@@ -14,12 +14,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * PostgreSQL's programs of one major version.
- *
- * @param directory where they are
- * @param major their version
- */
+/** PostgreSQL's binaries of one major version. */
 public record Programs(Path directory, int major) {
 
     /** Where distributions put them: Debian, then Red Hat. */
@@ -31,7 +26,7 @@ public record Programs(Path directory, int major) {
     public sealed interface Search {
         record Found(Programs programs) implements Search {}
 
-        /** There are none; {@code where} says where they were looked for. */
+        /** None were found; {@code where} names the directories that were searched. */
         record Missing(String where) implements Search {}
     }
 
@@ -39,7 +34,7 @@ public record Programs(Path directory, int major) {
         return directory.resolve(program);
     }
 
-    /** Where its libraries are: the language that every server has tells. */
+    /** The library directory, recognized by plpgsql.so, which every installation has. */
     public Optional<Path> libraries() {
         return Stream.of("../lib", "../lib/postgresql", "../lib64/pgsql")
                 .map(place -> directory.resolve(place).normalize())
@@ -47,7 +42,7 @@ public record Programs(Path directory, int major) {
                 .findFirst();
     }
 
-    /** Whether the files of an extension are there, or the library of one that has nothing else. */
+    /** Whether an extension's control file is installed, or its library if it has no control file. */
     public boolean hasExtension(String name) {
         return Stream.of("/usr/share/postgresql/%d".formatted(major), "../share", "../share/postgresql")
                         .map(place ->
@@ -115,7 +110,9 @@ public record Programs(Path directory, int major) {
         return List.copyOf(found);
     }
 
-    /** The programs in a bin directory, whose version its path or a sibling tells. */
+    /**
+     * The binaries in a bin directory. Their version is read from the path, or else from {@code postgres --version}.
+     */
     private static Optional<Programs> at(Path bin) {
         if (!Files.isExecutable(bin.resolve("postgres")) || !Files.isExecutable(bin.resolve("initdb"))) {
             return Optional.empty();

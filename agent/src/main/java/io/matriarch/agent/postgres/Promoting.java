@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Promotes a running standby, by the promote file and SIGUSR1.
  *
- * <p>A standby whose leader is gone sleeps between two attempts to reach it ({@code wal_retrieve_retry_interval}). Told to promote, it notes
- * that, and sleeps on to the end of that interval before it does anything about it; clients wait meanwhile. A second signal wakes it.
+ * <p>A standby whose primary is gone sleeps for {@code wal_retrieve_retry_interval} between connection attempts. It
+ * notes a promotion request, but sleeps to the end of that interval while clients wait. A second signal wakes it.
  */
 final class Promoting {
 
@@ -31,7 +31,10 @@ final class Promoting {
     /** Most promotions are over by then. */
     private static final Duration BETWEEN_CHECKS = Duration.ofMillis(150);
 
-    /** The part of its time that a promotion gives to the {@link PromotionSlot}, which usually takes milliseconds, before it goes on without. */
+    /**
+     * A promotion waits for the {@link PromotionSlot} for at most its timeout divided by this. It usually takes
+     * milliseconds.
+     */
     private static final int RESERVING_SHARE = 10;
 
     private final Path order;
@@ -62,7 +65,7 @@ final class Promoting {
         this.nextCheck = waiting.deadline(BETWEEN_CHECKS);
     }
 
-    /** Done when writes are accepted; also when they were before. */
+    /** Done once the server accepts writes, also if it already did. */
     Outcome within(Duration patience) {
         var deadline = waiting.deadline(patience);
         if (installation.isStandby()) {
@@ -89,7 +92,7 @@ final class Promoting {
                 : new Outcome.TimedOut("promotion took more than " + Durations.text(patience));
     }
 
-    /** The end of recovery takes standby.signal away, and lets writes in a moment later: nobody need be asked before. */
+    /** The end of recovery removes standby.signal just before it allows writes, so no query is needed until then. */
     private boolean isPromoted(Deadline deadline) {
         if (installation.isStandby()) {
             wakeOnce();
@@ -104,7 +107,9 @@ final class Promoting {
                 .orElse(false);
     }
 
-    /** The file is gone as soon as the order is noted, and a signal before that would be one with the first. */
+    /**
+     * PostgreSQL deletes the promote file when it notes the request. An earlier signal would be merged with the first.
+     */
     private void wakeOnce() {
         if (!taken && !Files.exists(order)) {
             taken = true;

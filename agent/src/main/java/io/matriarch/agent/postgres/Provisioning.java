@@ -42,12 +42,15 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives a stopped server a data directory: by initdb, as a clone, or from a backup. What was there is put aside by {@link DataReplacement}. */
+/**
+ * Gives a stopped server a data directory: by initdb, as a clone, or from a backup. {@link DataReplacement} moves the
+ * previous one aside.
+ */
 final class Provisioning {
 
     private static final Logger LOG = LoggerFactory.getLogger(Provisioning.class);
 
-    /** By which the data are known that a cluster began with. */
+    /** The operation ID that marks the data with which a cluster was created. */
     private static final OperationId FIRST = AgentReport.Outcome.FIRST;
 
     private final Home home;
@@ -62,7 +65,10 @@ final class Provisioning {
     private final WalVolume walVolume;
     private final OwnerId owner;
 
-    /** A replica from a backup that has not come to stream may lack WAL that no archive has; the next attempt copies a member. */
+    /**
+     * A replica from a backup that never streamed may need WAL that no archive has, so the next attempt clones a
+     * member.
+     */
     private volatile boolean backupWasTried;
 
     Provisioning(
@@ -275,7 +281,7 @@ final class Provisioning {
         }
     }
 
-    /** The new data directory streams. */
+    /** Called once the new data directory streams. */
     void discardReplaced() throws IOException {
         backupWasTried = false;
         replacement.discardReplaced();

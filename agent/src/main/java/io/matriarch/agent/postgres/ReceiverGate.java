@@ -5,11 +5,12 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.spec.ClusterSettings;
 
 /**
- * Whether a WAL receiver may log in. In a standby cluster the same address can come to serve another timeline of the same number, and
- * PostgreSQL would write that over its own WAL. So there each connection needs a comparison by the agent first (ADR 73).
+ * Whether a WAL receiver may log in. In a standby cluster the same address can come to serve another timeline of the
+ * same number, and PostgreSQL would write that over its own WAL. So there each connection needs a comparison by the
+ * agent first (ADR 73).
  *
  * @param guards whether the server belongs to a standby cluster
- * @param vouched whether the agent has found that the upstream fits, and the receiver has not connected since
+ * @param vouched whether the agent has found the upstream compatible, and the receiver has not connected since
  */
 public record ReceiverGate(boolean guards, boolean vouched) {
 

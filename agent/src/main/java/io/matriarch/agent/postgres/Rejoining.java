@@ -30,12 +30,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes a stopped server back to where another forked off. What only it has from there on is kept in quarantine. */
+/**
+ * Rewinds a stopped server to the point where its upstream's timeline diverged. Its own WAL from there on is
+ * quarantined.
+ */
 final class Rejoining {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rejoining.class);
 
-    /** Of a new leader that writes its first checkpoint. Then something else may have its turn, and it is asked again. */
+    /** The wait for a new primary's first checkpoint. Afterwards other tasks may run before the next attempt. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(100);
@@ -75,7 +78,7 @@ final class Rejoining {
         this.summary = new QuarantineSummary(home.quarantine(), files, waiting);
     }
 
-    /** {@code report} with what was lately put into quarantine. */
+    /** Adds the recently quarantined WAL to {@code report}. */
     PostgresReport withQuarantine(PostgresReport report) {
         return summary.addTo(report, clock);
     }
@@ -95,7 +98,7 @@ final class Rejoining {
                 new Outcome.Failed(leader.instance() + " has a different system identifier: " + theirs);
             case Fit.Unknown(var why, var _) -> new Outcome.TimedOut(why);
             case Fit.Untold _ -> {
-                // Any part of it may be missing on the leader.
+                // The primary may lack any part of it.
                 var kept = keepTail(Lsn.ZERO, inspection.control().timeline(), false);
                 yield kept instanceof Outcome.Done ? new Outcome.Failed("cannot read the local WAL to its end") : kept;
             }
@@ -206,7 +209,7 @@ final class Rejoining {
         }
     }
 
-    /** Until pg_control of a leader names its timeline, pg_rewind makes a standby that does not start. */
+    /** Until the primary's pg_control shows its new timeline, pg_rewind produces a standby that does not start. */
     private boolean isReadyFor(LeaderHistory leader) {
         var shown = new AtomicBoolean();
         waiting.until(waiting.deadline(PATIENCE), BETWEEN_QUESTIONS, () -> {

@@ -26,7 +26,7 @@ public final class ServerLog {
     private static final Pattern FATAL = Pattern.compile(
             "\\b(?:FATAL|PANIC):  (.*)|,(?:FATAL|PANIC),\\w{5},\"((?:[^\"]|\"\")*+)|\"error_severity\":\"(?:FATAL|PANIC)\".*?\"message\":\"((?:[^\"\\\\]|\\\\.)*+)");
 
-    /** Others concern single clients. */
+    /** Other errors concern single clients. */
     private static final Pattern OF_THE_SERVER = Pattern.compile(
             "primary server|WAL|timeline|recovery(?! mode)|standby|checkpoint|invalid page|could not (?:open|read|write|extend|fsync|access)");
 
@@ -65,7 +65,7 @@ public final class ServerLog {
         }
     }
 
-    /** What is in the log by now explains nothing that follows. */
+    /** Ignores what the log has so far, because it does not explain later failures. */
     void skipToEnd() {
         skipped.clear();
         files().forEach(file -> skipped.put(file, file.toFile().length()));

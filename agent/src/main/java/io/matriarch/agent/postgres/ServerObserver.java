@@ -127,7 +127,7 @@ final class ServerObserver implements AutoCloseable {
     }
 
     private PostgresReport completed(PostgresReport said, Duration patience) {
-        // With hands off nothing is compared, and after a release nobody would open the gate.
+        // In a hands-off pause nothing is compared, and after a release no agent would open the gate.
         server.installation.login().gate(server.settings, gate -> server.handsOff ? gate.told() : gate.after(said));
         if (server.handsOff) {
             restoreSynchronousStandbys();
@@ -218,7 +218,7 @@ final class ServerObserver implements AutoCloseable {
 
     boolean adopt() {
         var found = server.postmaster.adopt();
-        // One that starts says so. One that says nothing may have accepted writes.
+        // A server that is starting says so. One that does not answer may have accepted writes.
         answered = found;
         if (found) {
             log.skipToEnd();
@@ -234,7 +234,7 @@ final class ServerObserver implements AutoCloseable {
                                 .filter(_ -> declarations.subscriptions().areSynchronous()));
     }
 
-    /** Of all slots that are not lost, at the last answer. */
+    /** The names of all slots that are not lost, as of the last answer. */
     List<String> slotNames() {
         return slotNames;
     }

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 /**
  * What a server needs of its agent's configuration.
  *
- * @param former the system of the cluster that had this name before, whose data were deleted
+ * @param former the system identifier of an earlier cluster with this name, whose data were deleted
  * @param tls absent where the cluster uses no issued certificates
  * @param passwordChange absent where the system passwords were never rotated
  */
@@ -42,7 +42,7 @@ public record ServerSettings(
         Optional<PasswordChange> passwordChange)
         implements ServerSettingsBuilder.With {
 
-    /** Of a cluster whose passwords were never rotated. */
+    /** For a cluster whose passwords were never rotated. */
     public ServerSettings(
             InstanceId instance,
             NodeAddress address,
@@ -102,7 +102,7 @@ public record ServerSettings(
                 Optional.empty());
     }
 
-    /** Of a cluster whose backups need no secrets. */
+    /** For a cluster whose backups need no secrets. */
     public ServerSettings(
             InstanceId instance,
             NodeAddress address,
@@ -124,7 +124,6 @@ public record ServerSettings(
                 Optional.empty());
     }
 
-    /** What of an agent's configuration is its server's. */
     public static ServerSettings of(AgentConfig config) {
         return new ServerSettings(
                 config.instance(),

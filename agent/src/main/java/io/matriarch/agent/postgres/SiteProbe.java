@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks each host of the other site what it is, on a thread for each, and keeps the {@link SiteSlot}. */
+/** Polls each host of the other site on a thread of its own, and maintains the {@link SiteSlot}. */
 public final class SiteProbe implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SiteProbe.class);
@@ -48,7 +48,7 @@ public final class SiteProbe implements AutoCloseable {
 
     private static final int QUICK_REFUSALS = 30;
 
-    /** Hears every result, on any thread. */
+    /** Receives every result, on any thread. */
     @FunctionalInterface
     public interface Listener {
         void seen(NodeAddress address, Optional<PeerServer> server, String problem);
@@ -185,7 +185,7 @@ public final class SiteProbe implements AutoCloseable {
             }
         }
 
-        /** Returns the pause before the next question. */
+        /** Returns the pause before the next poll. */
         private Duration ask(Sql sql) {
             var answer = sql.ask(TIMEOUT, SiteQuery::on);
             var found = answer.toOptional();

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Through which timelines a server came to the one it is on.
+ * The timelines through which a server has come to its current one.
  *
  * @param ancestors oldest first, each with the position at which it was left
  * @param current the timeline it is on

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Users' replication slots on this server: has {@link SlotCopies} do a round now and then, beside the agent's other work, says what to report, and
- * loads fetched copies before a start.
+ * Users' replication slots on this server. It runs rounds of {@link SlotCopies} in the background, reports the slots'
+ * state, and installs fetched copies before a start.
  */
 final class UserSlots implements AutoCloseable {
 
@@ -40,7 +40,7 @@ final class UserSlots implements AutoCloseable {
     /** Between the restarts of two standbys, so that commits in quorum mode go on. */
     private static final Duration STAGGER = Duration.ofSeconds(4);
 
-    /** For another standby that does not stream. */
+    /** The longest wait for another standby that does not stream. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
 
     private static final Duration WARNING_LASTS = Duration.ofDays(1);
@@ -189,7 +189,7 @@ final class UserSlots implements AutoCloseable {
         return current;
     }
 
-    /** Who may be promoted does, and who passes WAL on to another. */
+    /** A standby keeps copies if it is eligible for promotion, or is the upstream of a cascading standby. */
     private static boolean keepsCopies(ServerSettings settings) {
         return MemberSettings.delay(settings).isEmpty()
                 && settings.members().stream()
@@ -259,7 +259,7 @@ final class UserSlots implements AutoCloseable {
         }
     }
 
-    /** Nothing that was found out holds for the data directory any more. */
+    /** Forgets all findings, because the data directory or its role has changed. */
     synchronized void forget() {
         if (source != null && !inRound) {
             source.copies().close();

@@ -6,14 +6,17 @@ import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Waiting for what cannot call us. */
+/** Polls for conditions that cannot notify the agent. */
 public record Waiting(Ticker ticker, Pause pause) {
 
     public Deadline deadline(Duration patience) {
         return Deadline.in(patience, ticker);
     }
 
-    /** Looks every {@code interval}; whether {@code condition} came true in time. An interrupt ends the wait, and stays set. */
+    /**
+     * Tests {@code condition} every {@code interval}, and returns whether it became true in time. An interrupt ends the
+     * wait, and stays set.
+     */
     public boolean until(Deadline deadline, Duration interval, BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             if (deadline.hasPassed()) {

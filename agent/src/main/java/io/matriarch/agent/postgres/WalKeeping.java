@@ -8,19 +8,19 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Who keeps WAL for a member also while that is away: whoever is to ship it to that one. It is the leader, or where a member is declared to
- * stream from another ({@code replicatefrom}) that other, as long as it streams itself. Nobody else does: what nobody asks for would be
- * kept until it fills the disk.
+ * Which server retains WAL for a member, also while that is down: the one that it is to stream from. That is the
+ * primary, or the member's {@code replicatefrom} as long as that streams itself. No other server does, because WAL that
+ * is never requested would fill its disk.
  */
 public final class WalKeeping {
 
     private WalKeeping() {}
 
     /**
-     * Whether {@code self} keeps it for {@code other}.
+     * Whether {@code self} retains WAL for {@code other}.
      *
      * @param primary whether {@code self} accepts writes
-     * @param streams who streams from {@code self} now
+     * @param streams whether a member streams from {@code self} now
      */
     public static boolean isFor(
             Member other, InstanceId self, List<Member> members, boolean primary, Predicate<InstanceId> streams) {
@@ -29,9 +29,9 @@ public final class WalKeeping {
                 .orElse(primary);
     }
 
-    /** Whether some member is declared to stream from another than the leader. */
+    /** Whether any member is declared to stream from another standby. */
     public static boolean isDivided(List<Member> members) {
-        // A loop: agents ask at each look.
+        // A loop, not a stream: agents call this at every health check.
         for (var member : members) {
             if (member.patroni().replicatefrom().isPresent()) {
                 return true;
@@ -41,8 +41,8 @@ public final class WalKeeping {
     }
 
     /**
-     * Whether it may matter for whom a leader keeps WAL that somebody begins or ceases to stream from it under that name: always, but for a
-     * member that streams from nobody else, and from whom nobody does.
+     * Whether the WAL that a primary retains may depend on whether that application name streams from it. False only
+     * for a member that has no part in cascading replication.
      */
     public static boolean dependsOn(String applicationName, List<Member> members) {
         return members.stream()
@@ -56,7 +56,7 @@ public final class WalKeeping {
                         other -> relay(other, members).filter(instance::equals).isPresent());
     }
 
-    /** One that applies WAL late would pass it on late, so nobody streams from that. */
+    /** A delayed standby would pass WAL on late, so it is never an upstream. */
     private static Optional<InstanceId> relay(Member member, List<Member> members) {
         return member.patroni()
                 .replicatefrom()

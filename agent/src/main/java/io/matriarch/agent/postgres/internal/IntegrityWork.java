@@ -10,10 +10,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** What an agent does beside its decisions to know that data and backups are sound: checks, drills, branches, and reading the repositories. */
+/**
+ * The agent's work on the soundness of data and backups, apart from its decisions: checks, drills, branches, and
+ * reading the repositories.
+ */
 public interface IntegrityWork {
 
-    /** Takes up the jobs that an earlier agent has left. {@code listener} hears the first report before this returns, and each change later. */
+    /**
+     * Resumes the jobs that an earlier agent has left. {@code listener} gets the first report before this returns, and
+     * each change later.
+     */
     void start(Supplier<ServerSettings> settings, BooleanSupplier serverAnswers, Consumer<IntegrityReport> listener);
 
     /** Does not block. */

@@ -71,7 +71,7 @@ public interface WalStorage {
         /** @param unreadable why there may be more than {@code wal} */
         record Known(Optional<DiscardedWal> wal, Optional<String> unreadable) implements Discard {}
 
-        /** The upstream of a standby cluster has not said which WAL was given up for its timeline. */
+        /** The upstream of a standby cluster has not published which WAL was discarded for its timeline. */
         record Unpublished(DiscardedWal wal) implements Discard {}
 
         /** The upstream cannot be compared with now. */

@@ -31,14 +31,17 @@ final class ArchiveComparison {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveComparison.class);
     private static final int MOST_GAPS = 4;
 
-    /** Beyond that much the archive's queue would drop them again. */
+    /** The archive's queue would drop more than this again. */
     private static final int MOST_OFFERED = 128;
 
     private final Path data;
     private final ServerFiles files;
     private final BackrestRepository repository;
 
-    /** The first of the files that were last offered again. If it is still missing once PostgreSQL is past it, that has not helped. */
+    /**
+     * The first of the files that were last queued again. If it is still missing once PostgreSQL is past it, queuing
+     * has not helped.
+     */
     private String offered = "";
 
     /** The timeline for which the WAL since the last backup has been compared. */

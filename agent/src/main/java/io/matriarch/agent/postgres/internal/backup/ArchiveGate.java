@@ -19,7 +19,7 @@ public record ArchiveGate(Home home, ServerFiles files) {
     /** The line of pgbackrest.conf by which a copy archives to no repository at all. */
     static final String OFF = "# pg_pitr.archive: false";
 
-    /** A look, a backup and a change of the configuration can run at the same time. */
+    /** A regular check, a backup and a change of the configuration can run at the same time. */
     private static final Object LOCK = new Object();
 
     String id() throws IOException {
@@ -74,7 +74,7 @@ public record ArchiveGate(Home home, ServerFiles files) {
         }
     }
 
-    /** The next cluster on this host has seen none of them. */
+    /** Forgets the recorded owners, which the next cluster on this host must not inherit. */
     public void forgetOwners() throws IOException {
         var directory = Repositories.fileOf(new BackrestFiles(home), List.of()).getParent();
         if (directory != null && Files.isDirectory(directory)) {

@@ -28,7 +28,7 @@ import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The agent's regular look at its repositories: it makes them ready for a primary, and finds what is missing in them. */
+/** The agent's regular check of its repositories: it prepares them for a primary, and finds what they lack. */
 public final class ArchiveWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveWatch.class);
@@ -61,7 +61,7 @@ public final class ArchiveWatch {
         damage = new PageDamage(home, files);
     }
 
-    /** As of the last look as primary. */
+    /** As of the last check as primary. */
     public Optional<ArchiveHealth> health() {
         return seen.map(last -> new ArchiveHealth(
                 last.health().gaps(),
@@ -225,8 +225,8 @@ public final class ArchiveWatch {
     }
 
     /**
-     * A declared path may be shared. The new primary then pushes the same files, and two writers of one file would damage it. So this host
-     * waits until the WAL of that timeline has not changed from one look to the next.
+     * A declared path may be shared. The new primary then pushes the same files, and two writers of one file would
+     * damage it. So this host waits until the WAL of that timeline is unchanged between two checks.
      */
     private boolean isLeftToThisHost(List<BackrestRepository> repositories, Path firstOwed) throws IOException {
         var name = firstOwed.getFileName().toString();

@@ -43,10 +43,10 @@ public record Archiver(Home home, Waiting waiting) {
                     FROM pg_ls_dir('pg_wal/archive_status') name WHERE name LIKE '%.ready') files) ready""";
 
     /**
-     * Where it stands.
+     * The archiver's state.
      *
      * @param next the last 16 digits of the first WAL file that PostgreSQL has not reported as archived
-     * @param waited by the oldest pending file
+     * @param waited how long the oldest pending file has waited
      */
     record Status(
             Timeline timeline,

@@ -64,7 +64,7 @@ public final class BackrestBackup {
         record Unusable(String why) implements Target {}
     }
 
-    /** @param share hears how much is copied, of 1 */
+    /** @param share receives the copied fraction, from 0 to 1 */
     private record Job(
             ServerSettings settings,
             BackupSpec backups,
@@ -108,7 +108,10 @@ public final class BackrestBackup {
         return room.lack(job.backups(), job.repository(), expectedBytes(job));
     }
 
-    /** What a backup adds to a directory, by the last full one there; the first may be as large as the data. */
+    /**
+     * Estimates the size of a backup in a directory from the last full one there. The first may be as large as the data
+     * directory.
+     */
     private long expectedBytes(Job job) {
         if (job.backups().isRemote(job.repository())) {
             return 0;

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What pgBackRest has to know of a server, as a function of its settings. Its own places are below the instance's directory, so that
- * several instances can share a machine.
+ * pgBackRest's configuration files and commands for a server. Its directories are below the instance's, so that several
+ * instances can share a machine.
  *
  * @see <a href="https://pgbackrest.org/configuration.html">pgBackRest's configuration reference</a>
  */
@@ -55,7 +55,7 @@ public record BackrestFiles(Home home) {
         return directory().resolve("pgbackrest.conf");
     }
 
-    /** While it is there, no WAL is archived: the disk is PostgreSQL's. */
+    /** While this file exists no WAL is archived, which leaves the remaining disk space to PostgreSQL. */
     public Path full() {
         return directory().resolve("full");
     }
@@ -76,7 +76,7 @@ public record BackrestFiles(Home home) {
         var changes = Files.exists(configuration())
                 && !Files.readString(configuration()).equals(text.ofAll());
         if (changes) {
-            // Its later marks would be taken for those of the new repository.
+            // The files that it marks as pushed later would count for the new repository.
             new AsyncArchiver(home).kill();
         }
         files.configure(configuration(), text.ofAll());
@@ -146,9 +146,10 @@ public record BackrestFiles(Home home) {
     }
 
     /**
-     * PostgreSQL's restore_command. It fetches no history file: the archive may know timelines that the leader has not come by, and
-     * recovery would follow the newest. Every failure exits with 1, so that a standby tries again. The other site's stanza is asked only if
-     * the first lacks the file (1) or cannot be opened (103), as before its site has been primary.
+     * PostgreSQL's restore_command. It fetches no history file: the archive may have timelines outside the primary's
+     * history, and recovery would follow the newest. Every failure exits with 1, so that a standby tries again. The
+     * other site's stanza is asked only if the first lacks the file (1) or cannot be opened (103), as before its site
+     * has been primary.
      */
     public String restoreCommand(ServerSettings settings) {
         var get = stanzas(settings).stream()

@@ -29,13 +29,16 @@ final class BackrestInfo {
         var status = stanza.path("repo").path(0).path("status");
         var known = status.isMissingNode() ? stanza.path("status") : status;
         return switch (known.path("code").asInt()) {
-            // Well; no stanza yet; no backup yet.
+            // Healthy; no stanza yet; no backup yet.
             case 0, 1, 2 -> Optional.empty();
             default -> Optional.of("pgBackRest: " + brief(known.path("message").asText()));
         };
     }
 
-    /** An error of pgBackRest on one line. Of a request that a store has refused it tells everything; what the store says is enough. */
+    /**
+     * An error of pgBackRest on one line. Of a request that an object store has refused, only the store's error code is
+     * kept.
+     */
     static String brief(String error) {
         var request = error.indexOf("*** Path/Query ***");
         var said = request < 0 ? error : error.substring(0, request);
@@ -64,7 +67,10 @@ final class BackrestInfo {
         return "pgBackRest: " + (said.isEmpty() ? "exit code " + exited.code() : said);
     }
 
-    /** How much is copied, of 1, by a line such as {@code DETAIL: backup file /data/base/5/1255 (768KB, 3.42%) checksum ...}. */
+    /**
+     * The copied fraction, from a line such as {@code DETAIL: backup file /data/base/5/1255 (768KB, 3.42%) checksum
+     * ...}.
+     */
     static Optional<Double> share(String line) {
         var match = PERCENT.matcher(line);
         return match.find() ? Optional.of(Double.parseDouble(match.group(1)) / 100) : Optional.empty();

@@ -59,7 +59,7 @@ public final class BackrestRepository {
         return configuration;
     }
 
-    /** 1 or 2, of one that is declared. */
+    /** 1 or 2, for a declared repository. */
     public int number() {
         return name.equals("repo2") ? 2 : 1;
     }
@@ -191,7 +191,7 @@ public final class BackrestRepository {
         return result;
     }
 
-    /** One that has listed nothing yet. */
+    /** A new listing with an empty cache. */
     WalListing listing(Stanza.Archive archive) {
         return listing(archive, archive.segmentBytes());
     }

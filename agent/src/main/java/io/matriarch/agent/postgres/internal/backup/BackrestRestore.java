@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a data directory from a backup that is to take the place of the server's, beside it. */
+/** Builds a data directory from a backup, beside the one that it is to replace. */
 public final class BackrestRestore {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackrestRestore.class);
@@ -56,10 +56,10 @@ public final class BackrestRestore {
     }
 
     /**
-     * Makes the data where {@link RestoredData#of} says, and deletes what earlier restores have left unused.
+     * Restores to {@link RestoredData#of}, and deletes what earlier restores have left unused.
      *
-     * @param cluster whose backup
-     * @param settings the superuser's password is theirs afterwards, whatever it was then
+     * @param cluster whose backup is restored
+     * @param settings gives the superuser's password, which replaces the one in the backup
      */
     public Outcome make(
             ServerSettings settings,
@@ -165,7 +165,10 @@ public final class BackrestRestore {
                         Optional.of(new Recovered(plan.backup().label(), Optional.empty())))));
     }
 
-    /** Makes in {@code fresh} what pg_basebackup would: the newest backup on the way to {@code leader}, with the WAL that makes it consistent. */
+    /**
+     * Builds a replica in {@code fresh}, as pg_basebackup would: the newest backup in the timeline history of {@code
+     * leader}, with the WAL that makes it consistent.
+     */
     public Outcome asReplica(InstanceId self, Fitness.Past leader, Path fresh, Consumer<Progress> progress) {
         try {
             var source = newestOnTheWay(self, leader);

@@ -58,7 +58,7 @@ public record BackupRecovery(
         Path target,
         long reserveBytes) {
 
-    /** PostgreSQL's words. */
+    /** PostgreSQL's error message. */
     static final String MISSED = "recovery ended before configured recovery target was reached";
 
     private static final String WITHIN_BACKUP = "requested recovery stop point is before consistent recovery point";
@@ -75,8 +75,8 @@ public record BackupRecovery(
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSx");
 
     /**
-     * Its own settings are those of the backup. What only matters to a server in use is kept small, and a hot standby would insist on the
-     * connections that its primary had.
+     * These override the backup's settings. Memory is kept small, and hot standby is off because it would demand the
+     * primary's max_connections.
      */
     private static final List<String> ALONE = List.of(
             "listen_addresses=",
@@ -87,12 +87,12 @@ public record BackupRecovery(
             // The certificate of the instance that was backed up is on another host.
             "ssl=off",
             "synchronous_standby_names=",
-            // Whoever cannot be given the password makes a server that nobody could log in to.
+            // If setting the password fails, no client could log in to the result.
             "exit_on_error=on",
             "default_transaction_read_only=off",
             "search_path=pg_catalog",
             "log_destination=stderr",
-            // What it says may end up in the journal, and it is told a password.
+            // Its output may reach the journal, and one statement has a password.
             "log_statement=none",
             "log_min_error_statement=panic",
             "log_min_duration_statement=-1",
@@ -124,7 +124,7 @@ public record BackupRecovery(
      *
      * @param tablespaces where each is to be put, by OID
      * @param locks a directory of its own, since pgBackRest allows one restore for each
-     * @param share hears how much is copied, of 1
+     * @param share receives the copied fraction, from 0 to 1
      */
     public void copy(SortedMap<String, Path> tablespaces, Path locks, Consumer<Double> share) throws IOException {
         var words = new ArrayList<>(List.of(
@@ -146,7 +146,7 @@ public record BackupRecovery(
                 this::requireReserves);
     }
 
-    /** Those of pgBackRest that say up to where. */
+    /** pgBackRest's options for the recovery target. */
     private List<String> targetOptions() {
         var options = new ArrayList<String>();
         if (!(restoration.target() instanceof RecoveryTarget.EndOfBackup)) {
@@ -186,8 +186,9 @@ public record BackupRecovery(
      * Replays up to the target, and ends on a timeline of its own.
      *
      * @param highest of the cluster's timelines, which this repository may not know
-     * @param protectsTablespaces whether a replayed CREATE TABLESPACE fails, as it would write to a location that may be in use
-     * @param isCopy whether the source goes on beside it, or may
+     * @param protectsTablespaces whether a replayed CREATE TABLESPACE fails, as it would write to a location that may
+     *     be in use
+     * @param isCopy whether the source may keep running beside it
      * @param password the superuser's afterwards
      * @throws InvalidDatabases.Found if a database is invalid at the target, unless that is accepted
      */

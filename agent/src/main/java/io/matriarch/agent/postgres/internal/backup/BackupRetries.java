@@ -4,7 +4,10 @@ import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 
-/** When the agent may ask for a backup: not by what it saw before the last one ended, and ever less often while backups do not help. */
+/**
+ * When the agent may ask for a backup: only on observations made after the last one ended, and less and less often
+ * while backups do not help.
+ */
 public final class BackupRetries {
 
     private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The time to which a recovery has come. */
+/** The commit time that a recovery has reached. */
 final class ReachedTime {
 
     private final Path file;

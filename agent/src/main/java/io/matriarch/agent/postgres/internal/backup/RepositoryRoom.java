@@ -16,12 +16,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The room that a repository may take on a disk that its server writes to. PostgreSQL stops when that is full, and so would the next leader
- * after a while: backups give way before. A repository elsewhere fills its own disk only.
+ * How much of a disk that PostgreSQL writes to a repository may take. A full disk stops PostgreSQL, and later its
+ * successor too, so backups stop first. A repository on another disk is not limited.
  */
 public final class RepositoryRoom {
 
-    /** Whoever has less than both of these keeps it for PostgreSQL. */
+    /** A disk with less free space than both limits is reserved for PostgreSQL. */
     private static final double LITTLE = 0.05;
 
     private static final long LITTLE_BYTES = 8L << 30;
@@ -34,7 +34,7 @@ public final class RepositoryRoom {
         this.disks = disks;
     }
 
-    /** Why {@code bytes} more in the repository are too many; empty when they are not. */
+    /** Why the repository cannot take {@code bytes} more; empty if it can. */
     public Optional<String> lack(BackupSpec backups, long bytes) {
         return IntStream.rangeClosed(1, backups.repositories())
                 .boxed()
@@ -105,7 +105,7 @@ public final class RepositoryRoom {
         return freeBytes < LITTLE * disk.totalBytes() && freeBytes < LITTLE_BYTES;
     }
 
-    /** It is made with the first backup. */
+    /** The directory itself is created only by the first backup. */
     private static Path nearest(Path directory) {
         var there = directory;
         while (!Files.exists(there) && there.getParent() != null) {

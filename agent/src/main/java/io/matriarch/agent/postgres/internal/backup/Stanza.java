@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a repository has under the name of a cluster. One that was built anew under the same name is another system; pgBackRest keeps what
- * it has of each.
+ * What a repository has under the name of a cluster. A cluster that was rebuilt under the same name has another system
+ * identifier, and pgBackRest keeps an archive for each.
  *
- * @param archives one for each system, oldest first; WAL comes into the last
- * @param trouble why nothing more is known
+ * @param archives one for each system, oldest first; WAL is pushed to the last
+ * @param trouble why it could not be read
  * @param owner empty if no backup names one
  * @param omitted how many backups {@link BackupSelection} has left out
  * @param unsoundFull how many full backups are damaged or unusable, the omitted ones included
@@ -26,7 +26,7 @@ public record Stanza(
     }
 
     /**
-     * What there is of one system.
+     * The backups and WAL of one system identifier.
      *
      * @param name by which pgBackRest knows it, such as {@code 15-1}
      * @param newestWal the newest WAL file
@@ -44,7 +44,7 @@ public record Stanza(
         }
     }
 
-    /** Of which nothing is known but why. */
+    /** A stanza that could not be read. */
     static Stanza troubled(String trouble) {
         return new Stanza(List.of(), Optional.of(trouble), Optional.empty(), 0, 0);
     }
@@ -56,7 +56,7 @@ public record Stanza(
         return new Stanza(all, trouble, owner, omitted, unsoundFull);
     }
 
-    /** Those of all systems. */
+    /** The backups of all systems. */
     Stream<StoredBackup> backups() {
         return archives.stream().flatMap(archive -> archive.backups().stream());
     }
@@ -65,15 +65,15 @@ public record Stanza(
         return backups().map(stored -> stored.backup().label()).toList();
     }
 
-    /** The one into which WAL comes. */
+    /** The archive to which WAL is pushed. */
     Optional<Archive> current() {
         return archives.isEmpty() ? Optional.empty() : Optional.of(archives.getLast());
     }
 
     /**
-     * What is told of it: nothing of other systems, whose backups are of no use to the one that is there.
+     * The report omits other systems, whose backups are of no use to this server.
      *
-     * @param ours that one; empty where there is none
+     * @param ours this server's system identifier; empty without a data directory
      */
     public ArchiveReport report(
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<SystemIdentifier> ours) {

@@ -7,7 +7,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The readings of a large backup.info that still hold: the usual one, and the last for a restore. One is made at a time. */
+/**
+ * Caches the readings of a large backup.info until it changes: the usual one, and the last for a restore. One reading
+ * runs at a time.
+ */
 final class StanzaCache {
 
     interface Loader {

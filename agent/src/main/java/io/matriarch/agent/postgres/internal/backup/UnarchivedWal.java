@@ -8,12 +8,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
- * WAL that the last leader had not archived when it ended. Whoever leads next has received it, but PostgreSQL leaves archiving to who
- * wrote it: a standby marks each file as done once it is complete. Without these files nothing later could be restored from the
- * backups that are there.
+ * WAL that the last primary had not archived when it stopped. Its successor has received it, but a standby marks each
+ * complete file as archived, because PostgreSQL leaves archiving to the server that wrote it. Without these files,
+ * existing backups could not be recovered to any later point.
  *
- * @see <a href="https://www.postgresql.org/docs/15/warm-standby.html#CONTINUOUS-ARCHIVING-IN-STANDBY">Continuous Archiving in
- *     Standby</a>
+ * @see <a href="https://www.postgresql.org/docs/15/warm-standby.html#CONTINUOUS-ARCHIVING-IN-STANDBY">Continuous
+ *     Archiving in Standby</a>
  */
 public final class UnarchivedWal {
 
@@ -21,7 +21,7 @@ public final class UnarchivedWal {
 
     private UnarchivedWal() {}
 
-    /** Has PostgreSQL archive a file that it takes for archived; false if pg_wal no longer has it. */
+    /** Queues a file again that is marked as archived; false if pg_wal no longer has it. */
     static boolean offerAgain(Path data, String name) throws IOException {
         var wal = data.resolve("pg_wal");
         var ready = wal.resolve("archive_status").resolve(name + READY);
@@ -36,7 +36,10 @@ public final class UnarchivedWal {
         }
     }
 
-    /** What a server owes to the archive, oldest first. One that follows another hands nothing in by itself, even what it wrote as a leader. */
+    /**
+     * The files that are still to be archived, oldest first. A standby archives nothing by itself, not even what it
+     * wrote as primary.
+     */
     public static List<Path> owed(Path data) throws IOException {
         var wal = data.resolve("pg_wal");
         var marks = wal.resolve("archive_status");
@@ -53,7 +56,7 @@ public final class UnarchivedWal {
         }
     }
 
-    /** It is in the archive now. */
+    /** Marks the file as archived. */
     public static void isArchived(Path file) throws IOException {
         var marks = file.resolveSibling("archive_status");
         Files.move(

@@ -22,7 +22,7 @@ record WalDump(Programs programs, ProgramRunner commands) {
     private static final Duration IDLE = Duration.ofMinutes(1);
     private static final int LONGEST_LINE = 2_000;
 
-    /** {@code record} hears each line. */
+    /** {@code record} receives each line. */
     void read(List<String> arguments, Consumer<String> record) throws IOException {
         var ran = commands.stream(
                 Stream.concat(Stream.of(programs.of("pg_waldump").toString()), arguments.stream())
