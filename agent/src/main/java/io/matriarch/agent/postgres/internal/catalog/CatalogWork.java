@@ -39,7 +39,7 @@ public final class CatalogWork {
     private final List<CatalogReport.Repair> repairs = new ArrayList<>();
     private boolean afterInitdb;
 
-    /** With which Matriarch's own roles were last put in order. */
+    /** The settings with which Matriarch's own roles were last applied. */
     private @Nullable ServerSettings converged;
 
     private boolean built;
@@ -48,7 +48,7 @@ public final class CatalogWork {
         this.clock = clock;
     }
 
-    /** Hearing a generation again does not start it again. */
+    /** Receiving the same generation again does not restart it. */
     public synchronized void order(ToAgent.ChangeCatalog message) {
         if (held.filter(before -> before.declared().equals(message.declared())
                         && before.order().continues(message.order()))

@@ -29,14 +29,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps slots and Matriarch's own roles in order, and plans the steps to the declared roles and databases, which only a {@link CatalogPass} takes.
- * Doing it twice changes nothing.
+ * Maintains slots and Matriarch's own roles, and plans the statements for the declared roles and databases, which only
+ * a {@link CatalogPass} runs. It is idempotent.
  */
 public final class Convergence {
 
     static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    /** A standby may be told to lead at any moment, which waits for this. */
+    /** A standby may be promoted at any moment, and the promotion waits for this. */
     private static final Duration PATIENCE_OF_STANDBY = Duration.ofSeconds(1);
 
     private final Function<DatabaseName, Sql> connections;
@@ -52,7 +52,7 @@ public final class Convergence {
         this.connections = connections;
     }
 
-    /** Of a primary: slots, Matriarch's own roles, and the order that it holds, if any. */
+    /** On a primary: slots, Matriarch's own roles, and the pending order, if any. */
     public Outcome ofPrimary(ServerSettings settings, CatalogWork work) {
         var done = new ArrayList<SqlStep>();
         // Standbys wait for these.
@@ -86,12 +86,12 @@ public final class Convergence {
                 : session;
     }
 
-    /** Of a standby: slots. All else comes with the WAL. */
+    /** On a standby: only slots. Everything else comes with the WAL. */
     public Outcome ofStandby(ServerSettings settings) {
         return outcome(maintenance.ask(PATIENCE_OF_STANDBY, connection -> slots(connection, settings, false)), false);
     }
 
-    /** What could not be made; empty when nobody can tell. */
+    /** What could not be applied; empty if that is unknown. */
     public Optional<List<Shortfall>> shortfalls() {
         return shortfalls;
     }
@@ -163,7 +163,7 @@ public final class Convergence {
                 major(connection));
     }
 
-    /** The steps to the declared roles. */
+    /** The statements for the declared roles. */
     static List<SqlStep> forRoles(Connection connection, ServerSettings settings) throws SQLException {
         return RoleConvergence.plan(
                 settings.cluster().allRoles(),
@@ -173,7 +173,7 @@ public final class Convergence {
                 major(connection));
     }
 
-    /** The steps to a database, none of them inside. */
+    /** The statements that create or alter a database, without its contents. */
     static List<SqlStep> forDatabase(
             Connection connection,
             DatabaseSpec spec,
@@ -188,9 +188,9 @@ public final class Convergence {
         return steps;
     }
 
-    /** The steps inside a database. */
+    /** The statements to run inside a database. */
     static List<SqlStep> inside(Connection connection, DatabaseSpec spec, ClusterSettings cluster) throws SQLException {
-        // Before the schemas, which are made with them.
+        // Before the schemas, so that the default privileges apply to them.
         var steps = new ArrayList<>(PrivilegeConvergence.plan(
                 spec.name(),
                 cluster.inside().privileges(),
@@ -220,7 +220,10 @@ public final class Convergence {
         return connection.getMetaData().getDatabaseMajorVersion();
     }
 
-    /** Members, which rewind, exporters, and a pooler that asks for passwords. */
+    /**
+     * The roles that may always connect: the replication role for pg_rewind, the exporters' role, and PgBouncer's
+     * auth_user.
+     */
     private static List<RoleName> guests(DatabaseName database, ClusterSettings cluster) {
         return Stream.of(
                         Stream.of(cluster.inside().replicationRole()),
@@ -230,7 +233,10 @@ public final class Convergence {
                 .toList();
     }
 
-    /** Who is expected to make something in a database: its owner, the superuser, and whoever may create wherever he likes. */
+    /**
+     * The roles that are expected to create objects in a database: its owner, the superuser, and those with the default
+     * privilege CREATE.
+     */
     private static Set<RoleName> creators(DatabaseSpec spec, ClusterSettings cluster) {
         var creators = new LinkedHashSet<RoleName>();
         creators.add(new RoleName(Configuration.SUPERUSER));

@@ -25,21 +25,22 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The steps from the databases there are to the declared ones. No database is dropped here. */
+/** Plans the statements that turn the existing databases into the declared ones. It drops no database. */
 final class DatabaseConvergence {
 
     private static final int STRATEGY_SINCE = 15;
     private static final int ICU_RULES_SINCE = 16;
 
-    /** A setting of databases that are made, and still without their baseline. */
+    /** The setting that marks a new database whose baseline has not run yet. */
     private static final String LACKING = "matriarch.lacks_baseline";
 
     private DatabaseConvergence() {}
 
     /**
-     * A database as it is; its encoding and locale are for ever, and its tablespace stays, since moving it would lock everybody out.
+     * An existing database. Its encoding and locale cannot change, and its tablespace stays, because moving it would
+     * lock all clients out.
      *
-     * @param mayConnect those to whom it was granted by name
+     * @param mayConnect the roles that were granted CONNECT by name
      */
     record Present(
             RoleName owner,
@@ -102,9 +103,9 @@ final class DatabaseConvergence {
     }
 
     /**
-     * What is done from the maintenance database.
+     * The statements to run in the maintenance database.
      *
-     * @param guests who may connect to any database
+     * @param guests the roles that may connect to every database
      * @param major version of the server
      */
     static List<SqlStep> plan(DatabaseSpec spec, Map<DatabaseName, Present> present, List<RoleName> guests, int major) {
@@ -161,14 +162,14 @@ final class DatabaseConvergence {
         return steps;
     }
 
-    /** Whether it still lacks the SQL that it begins with. */
+    /** Whether its baseline has not run yet. */
     static boolean lacksBaseline(Present database) {
         return database.settings().containsKey(LACKING);
     }
 
     /**
-     * The SQL that it begins with: all of it or nothing, unless it commits in between, and once. The server logs none of it, for there may be
-     * passwords.
+     * Runs the baseline once, in one transaction unless it commits by itself. Logging is turned off, because it may
+     * contain passwords.
      */
     static List<SqlStep> planBaseline(DatabaseSpec spec, Secret baseline) {
         var name = Quoting.identifier(spec.name().value());
@@ -181,7 +182,7 @@ final class DatabaseConvergence {
                 .toList();
     }
 
-    /** What is done when it is filled. */
+    /** The statements to run after its contents have been created. */
     static List<SqlStep> planClosing(DatabaseSpec spec) {
         return spec.more().open().filter(open -> !open).stream()
                 .map(_ -> allowConnections(spec, false))
@@ -217,7 +218,7 @@ final class DatabaseConvergence {
         return new Inside(schemas, extensions);
     }
 
-    /** What is done inside the database. */
+    /** The statements to run inside the database. */
     static List<SqlStep> planInside(DatabaseSpec spec, Inside present) {
         var steps = new ArrayList<SqlStep>();
         for (var schema : lacking(spec.schemas(), present.schemas().keySet())) {
@@ -250,7 +251,10 @@ final class DatabaseConvergence {
         return steps;
     }
 
-    /** What a new database is not to keep of its template. Without CASCADE; the last extensions may depend on those before. */
+    /**
+     * Drops what a new database must not inherit from its template. It uses no CASCADE, and goes backwards because
+     * later extensions may depend on earlier ones.
+     */
     static List<SqlStep> planDrops(DatabaseSpec spec, Inside present) {
         var steps = new ArrayList<SqlStep>();
         var absent = spec.more().absent().orElse(Absent.NONE);
@@ -322,7 +326,7 @@ final class DatabaseConvergence {
                         .filter(name -> spec.template().orElse("template0").equals("template0")
                                 && !plain(name).matches("utf8|unicode"))
                         .map(_ -> collation.orElse("C")));
-        // Only the pristine template takes another encoding or locale than its own.
+        // Only template0 allows another encoding or locale than its own.
         var template = spec.template()
                 .or(() -> Optional.of("template0")
                         .filter(_ -> Stream.of(
@@ -348,7 +352,7 @@ final class DatabaseConvergence {
         });
         var creation = spec.more().creation().orElse(Creation.USUAL);
         creation.tablespace().ifPresent(name -> options.append(" TABLESPACE ").append(Quoting.identifier(name)));
-        // Older ones know but one, and what comes of it is the same.
+        // Older versions have only one strategy, and the result is the same.
         creation.strategy()
                 .filter(_ -> major >= STRATEGY_SINCE)
                 .ifPresent(strategy -> options.append(" STRATEGY ").append(strategy));

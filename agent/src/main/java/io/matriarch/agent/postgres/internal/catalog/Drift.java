@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What somebody has changed by hand inside a primary: the steps that an {@code apply} would take, none of which is taken. */
+/** The manual changes inside a primary, as the statements that an {@code apply} would run. It runs none of them. */
 public final class Drift {
 
     private final Function<DatabaseName, Sql> connections;
@@ -27,7 +27,7 @@ public final class Drift {
     private final List<Shortfall> known;
     private final List<SqlStep> steps = new ArrayList<>();
 
-    /** @param known what could not be made before, and is told of elsewhere */
+    /** @param known earlier failures, which are reported elsewhere */
     public Drift(Function<DatabaseName, Sql> connections, ServerSettings settings, List<Shortfall> known) {
         this.connections = connections;
         this.settings = settings;
@@ -107,7 +107,7 @@ public final class Drift {
         return Optional.of(found);
     }
 
-    /** Returns the databases that can be looked into; none on a standby, whose contents are those of its primary. */
+    /** Returns the databases that accept connections; none on a standby, whose contents are those of its primary. */
     private List<DatabaseSpec> outside(Connection connection, boolean withMembers) throws SQLException {
         if (!Sql.acceptsWrites(connection)) {
             return List.of();

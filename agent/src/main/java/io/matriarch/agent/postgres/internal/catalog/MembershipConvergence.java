@@ -15,18 +15,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The steps from what is granted to a role to what is declared. Memberships and options of which nothing is said stay.
+ * Plans the statements that give a role its declared memberships. Memberships and options that are not declared stay.
  *
  * @see <a href="https://www.postgresql.org/docs/16/sql-grant.html">GRANT on Roles</a>
  */
 final class MembershipConvergence {
 
-    /** Older servers let every member become the role, and ask the member whether it inherits. */
+    /** Older servers let every member SET ROLE, and take INHERIT from the member's own attribute. */
     private static final int OPTIONS_SINCE = 16;
 
     private MembershipConvergence() {}
 
-    /** All that is granted, by the member. Of several grantors of the same role the superuser counts, who grants here. */
+    /**
+     * All memberships, by member. Of several grants of one role, the superuser's counts, because the agent grants as
+     * the superuser.
+     */
     static SortedMap<RoleName, SortedMap<RoleName, Grant>> read(Connection connection) throws SQLException {
         var grants = new TreeMap<RoleName, SortedMap<RoleName, Grant>>();
         try (var statement = connection.createStatement();
@@ -53,9 +56,9 @@ final class MembershipConvergence {
     }
 
     /**
-     * What is revoked and granted.
+     * The REVOKE and GRANT statements for one role.
      *
-     * @param present what is granted to it, by the role
+     * @param present its memberships, by granted role
      * @param major version of the server
      */
     static List<SqlStep> plan(RoleSpec spec, Map<RoleName, Grant> present, int major) {
@@ -97,7 +100,7 @@ final class MembershipConvergence {
         return steps;
     }
 
-    /** What differs of the options that older servers lack. */
+    /** The options of PostgreSQL 16 and later that differ from the declaration. */
     private static List<String> newer(RoleSpec spec, Grant declared, Optional<Grant> present) {
         var options = new ArrayList<String>();
         declared.set()

@@ -22,7 +22,7 @@ public final class PasswordLookupFunction {
 
     private PasswordLookupFunction() {}
 
-    /** Whether a database tells its pooler what it shall, or shall tell none. */
+    /** Whether the function is as it should be, or the database needs none. */
     static boolean isThere(Connection connection, DatabaseName database, ClusterSettings cluster) throws SQLException {
         var asker = cluster.askers().get(database);
         if (asker == null) {
@@ -46,7 +46,7 @@ public final class PasswordLookupFunction {
         }
     }
 
-    /** The steps to the databases of {@code cluster} that tell their pooler; none for others. */
+    /** The statements that create the function; none for a database in which PgBouncer looks up no passwords. */
     static List<SqlStep> plan(DatabaseName database, ClusterSettings cluster) {
         return Optional.ofNullable(cluster.askers().get(database))
                 .map(asker -> plan(database, asker, outsiders(cluster)))

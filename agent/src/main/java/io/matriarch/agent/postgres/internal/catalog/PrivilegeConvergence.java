@@ -17,27 +17,28 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Default privileges inside a database: what the groups of a cluster may do with what others make there. PostgreSQL keeps them by the
- * role that makes something, so that they are granted for each that is expected to.
+ * Plans the default privileges in a database. PostgreSQL stores them for each creating role, so they are granted for
+ * every role that is expected to create objects.
  */
 final class PrivilegeConvergence {
 
     private PrivilegeConvergence() {}
 
     /**
-     * A privilege that there is.
+     * An existing privilege.
      *
-     * @param on the role whose future objects it is about, or one of the two below, whose prefix no declared role has
+     * @param on the role whose future objects it covers, or one of the two constants below, whose prefix no declared
+     *     role has
      * @param kind as in {@code pg_default_acl}
      */
     record Grant(String on, String kind, String privilege, String grantee) {}
 
-    /** The schema that was there before anybody was asked. */
+    /** Stands for the schema public, which exists before any default privilege. */
     private static final String PUBLIC = "pg_schema_public";
 
     private static final String DATABASE = "pg_this_database";
 
-    /** All there are in the database of the connection. */
+    /** All privileges in the database of the connection. */
     static Set<Grant> read(Connection connection) throws SQLException {
         var grants = new LinkedHashSet<Grant>();
         try (var statement = connection.createStatement();
@@ -62,9 +63,10 @@ final class PrivilegeConvergence {
     }
 
     /**
-     * The steps to the declared ones. Whoever may create in schemas may in the one that is there already, and may create schemas.
+     * The statements for the declared privileges. A role with CREATE on schemas also gets it on the schema public and
+     * on the database.
      *
-     * @param creators who is expected to make something
+     * @param creators the roles that are expected to create objects
      */
     static List<SqlStep> plan(
             DatabaseName database, List<DefaultPrivilege> declared, Collection<RoleName> creators, Set<Grant> present) {

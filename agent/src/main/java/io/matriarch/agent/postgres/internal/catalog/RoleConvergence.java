@@ -31,7 +31,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PasswordUtil;
 
-/** The steps from the roles there are to the declared ones. Nothing is dropped here, and no membership revoked of which nothing is said. */
+/**
+ * Plans the statements that turn the existing roles into the declared ones. It drops no role, and revokes no membership
+ * unless that is declared.
+ */
 public final class RoleConvergence {
 
     /** Roles that declared ones are usually members of, with what they are members of themselves. */
@@ -48,7 +51,7 @@ public final class RoleConvergence {
     private RoleConvergence() {}
 
     /**
-     * A role as it is.
+     * An existing role.
      *
      * @param grants of which roles it is a member
      */
@@ -107,7 +110,7 @@ public final class RoleConvergence {
         return roles;
     }
 
-    /** Functions of a rewind that the replication role may not call. */
+    /** The functions that pg_rewind needs and the replication role may not call. */
     static List<String> withheld(Connection connection, RoleName replicator) throws SQLException {
         var withheld = new ArrayList<String>();
         if (!Sql.values(connection, "SELECT pg_catalog.current_database()").contains(Sql.MAINTENANCE.value())) {
@@ -182,9 +185,9 @@ public final class RoleConvergence {
     }
 
     /**
-     * All declared roles: first every role, then who belongs to whom.
+     * The statements for all declared roles: first the roles, then their memberships.
      *
-     * @param mentioned roles that something else will be granted to
+     * @param mentioned roles that other statements will grant something to
      * @param major version of the server
      */
     static List<SqlStep> plan(
@@ -212,7 +215,7 @@ public final class RoleConvergence {
         return steps;
     }
 
-    /** Who alters our own roles locks us out. */
+    /** Altering Matriarch's own roles could lock the agent out. */
     private static SqlStep refusal(RoleSpec spec) {
         return SqlStep.refusal("role " + spec.name(), "this role belongs to Matriarch and cannot be declared");
     }

@@ -12,12 +12,13 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Drops a role and keeps what it owns. Functions, views, triggers and indexes run with their owner's rights, so those go to a new role that
- * has none: the heir. Each dropped role gets its own, or the code of one could read the tables of another.
+ * Drops a role and keeps what it owns. Functions, views, triggers and indexes run with their owner's rights, so those
+ * go to a new owner role without any rights. Each dropped role gets its own, or the code of one could read the tables
+ * of another.
  */
 final class RoleDrop {
 
-    /** The heir of an earlier attempt is used again, unless somebody has created one of that name, or given it rights or members. */
+    /** The new owner from an earlier attempt is used again, unless a role of that name has rights or members. */
     private static final String CREATE_HEIR = """
             DECLARE heir pg_roles;
             BEGIN
@@ -33,9 +34,9 @@ final class RoleDrop {
             END""";
 
     /**
-     * One transaction, or DROP OWNED could drop its tables. What a superuser owns can gain nothing, and some of it needs a superuser. A
-     * restrictive policy would not hold for the heir. Foreign keys are checked as a table's owner, who has to reach the schemas of the tables
-     * and of the key's operators.
+     * One transaction, or DROP OWNED could drop its tables. A superuser's objects can gain no rights, and some need a
+     * superuser as owner. A restrictive policy would not apply to the new owner. Foreign keys are checked as a table's
+     * owner, which needs USAGE on the schemas of the tables and of the key's operators.
      */
     private static final String DISOWN = """
             DECLARE
@@ -109,7 +110,10 @@ final class RoleDrop {
                 "DO " + Quoting.literal(block.formatted(Quoting.literal(heir), Quoting.literal(role.name()))));
     }
 
-    /** Every database, since it may own something in each; none when there is no such role. Its sessions end, and none begins. */
+    /**
+     * Every open database, because the role may own objects in each; none if the role does not exist. It also sets
+     * NOLOGIN and terminates the role's sessions.
+     */
     private static List<DatabaseName> databasesOf(Connection connection, String role) throws SQLException {
         try (var search = connection.prepareStatement("""
                 SELECT d.datname FROM pg_catalog.pg_database d

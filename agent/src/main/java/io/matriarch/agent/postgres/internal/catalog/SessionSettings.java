@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Settings that a role or a database gives its sessions. Those that nobody declares are left alone. */
+/** The session settings of a role or a database. Those that are not declared stay. */
 final class SessionSettings {
 
     /** PostgreSQL reads their value as names between commas, and quotes each. */
@@ -42,7 +42,7 @@ final class SessionSettings {
     }
 
     /**
-     * The steps to what is declared.
+     * The statements for the declared settings.
      *
      * @param alter the beginning of the statement, such as {@code ALTER ROLE "app"}
      */

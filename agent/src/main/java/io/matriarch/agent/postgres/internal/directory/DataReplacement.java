@@ -14,9 +14,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Puts a new data directory in the place of another. What was there is kept beside it: as {@code data.replaced-...} until the
- * replacement streams, or, when nobody knows what it is, as {@code data.unusable-...} for ever. What a restore has replaced is newer than
- * its replacement: it stays as {@code data.before-restore-...} until somebody deletes it.
+ * Replaces a data directory by a new one. The previous one is kept beside it: as {@code data.replaced-...} until the
+ * new one streams, as {@code data.unusable-...} for ever if it could not be identified, and after a restore as {@code
+ * data.before-restore-...} until an operator deletes it, because it has newer data.
  */
 public final class DataReplacement {
 
@@ -61,7 +61,7 @@ public final class DataReplacement {
         replaceBy(fresh, there, sibling(REPLACED, stamp), stamp);
     }
 
-    /** The same with data of another time; returns where what was there is kept. */
+    /** The same for restored data. Returns where the previous directory is kept. */
     public Path restore(Path restored, DataDirectory there, String stamp) throws IOException {
         var kept = sibling(BEFORE_RESTORE, stamp);
         replaceBy(restored, there, kept, stamp);
@@ -93,7 +93,7 @@ public final class DataReplacement {
         }
     }
 
-    /** Deletes the data directory and all that was one. */
+    /** Deletes the data directory, and all earlier and unfinished ones beside it. */
     public void deleteAll() throws IOException {
         for (var directory : all()) {
             delete(directory);

@@ -7,7 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Where data of another time lie until they are taken, beside the data directory; and the mark by which they are known afterwards. */
+/**
+ * Where restored data wait beside the data directory until they replace it, and the file that identifies them
+ * afterwards.
+ */
 public final class RestoredData {
 
     public static final String BEING_MADE = ".restoring-";
@@ -17,17 +20,17 @@ public final class RestoredData {
 
     private RestoredData() {}
 
-    /** What that restore has made, if it has. */
+    /** The directory of that restore's result, which need not exist. */
     public static Path of(Path data, OperationId restore) {
         return data.resolveSibling(data.getFileName() + MADE + restore);
     }
 
-    /** Says in {@code directory} which restore has made it. */
+    /** Records in {@code directory} which restore has built it. */
     public static void mark(ServerFiles files, Path directory, OperationId restore) throws IOException {
         files.write(directory.resolve(MARK), restore + "\n");
     }
 
-    /** The restore that a data directory comes from. A copy comes from the same. */
+    /** The restore that a data directory comes from. A clone inherits this. */
     public static Optional<OperationId> madeBy(Path data) throws IOException {
         var mark = data.resolve(MARK);
         if (!Files.exists(mark)) {

@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether decisions have given up all commits that a member has and its upstream lacks (ADR 49). Pure.
+ * Whether decisions allow discarding all commits that a member has and its upstream lacks (ADR 49). Pure.
  *
- * @param theirs the past of the leader, or of the upstream of a standby cluster
+ * @param theirs the timeline history of the primary, or of the upstream of a standby cluster
  */
 public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds grounds, Facts facts) {
 
@@ -28,14 +28,14 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
      *
      * @param history from its assignment
      * @param last from its state file
-     * @param reinit whether an operator has given up the whole data directory
+     * @param reinit whether an operator has asked to discard the whole data directory
      */
     public record Grounds(Optional<RecordedHistory> history, Optional<LastLeader> last, boolean reinit) {}
 
     /** What has to be read from the WAL or from the other server. */
     public interface Facts {
 
-        /** Where our record ends that begins at {@code start}; empty if it cannot be read. */
+        /** The end of the local record that begins at {@code start}; empty if it cannot be read. */
         Optional<Lsn> recordEnd(Lsn start);
 
         /** {@code wal} with its commits, if they can be counted. */
@@ -44,7 +44,10 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
         /** Whether two promotions have taken the same timeline ID at the same position. */
         boolean isOfAnotherPromotion();
 
-        /** What the other server says was given up; empty while that is not known for its present timeline. */
+        /**
+         * The discarded WAL that the other server has published; empty while that is not known for its present
+         * timeline.
+         */
         Optional<GivenUp> published();
     }
 
@@ -112,7 +115,10 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
                 .orElse(true);
     }
 
-    /** No upstream can give up what this cluster has acknowledged. Once it has followed one to a later timeline, that one has all of it. */
+    /**
+     * No upstream's decision can discard what this cluster has acknowledged. Once the cluster has followed an upstream
+     * to a later timeline, that upstream has all of it.
+     */
     private boolean wroteItself() {
         return !ours.receives()
                 || grounds.last()
@@ -122,8 +128,9 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
     }
 
     /**
-     * Nothing is given up of the timeline that the other server is on. A position counts only on a timeline of its history: another fork of the
-     * same number has other WAL there. A whole timeline includes what led to it, on timelines that the journal does not know.
+     * Nothing may be discarded of the timeline that the other server is on. A position counts only on a timeline of its
+     * history: another fork with the same number has other WAL there. A whole timeline includes its ancestors that the
+     * journal does not know.
      */
     private boolean covers(GivenUp givenUp, Lsn fork, List<Stretch> lost, List<Stretch> shared) {
         var inherited = Optional.<Lsn>empty();

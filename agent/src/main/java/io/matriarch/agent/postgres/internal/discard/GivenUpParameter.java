@@ -7,8 +7,8 @@ import io.matriarch.protocol.internal.discard.GivenUp;
 import java.util.Optional;
 
 /**
- * The parameter in which a server tells standby clusters which WAL was given up. They need no connection for it besides that of replication. Its
- * value is the server's timeline, then {@link GivenUp#text}.
+ * The parameter in which a server tells standby clusters which WAL was discarded. They can read it over the replication
+ * connection. Its value is the server's timeline, then {@link GivenUp#text}.
  */
 public final class GivenUpParameter {
 
@@ -26,7 +26,8 @@ public final class GivenUpParameter {
     /**
      * What {@code server} has published for the timeline that it is on.
      *
-     * @param value empty where the server lacks the parameter: Matriarch does not run it, and it may give up whatever it has sent
+     * @param value empty if the server lacks the parameter: Matriarch does not run it, and it may discard any WAL that
+     *     it has sent
      */
     public static Optional<GivenUp> read(String value, Fitness.Past server) {
         if (value.isEmpty()) {

@@ -20,7 +20,7 @@ final class DiskMeter {
     private static final Duration WITH_SPACE = Duration.ofMinutes(5);
     private static final Duration AT_RISK = Duration.ofSeconds(5);
 
-    /** The next stage waits no longer for the name of its cause. */
+    /** The next stage waits at most this long for its cause to be measured. */
     private static final Duration WAIT = Duration.ofMillis(100);
 
     /** Counting pauses for this many times as long as it took. */

@@ -65,7 +65,7 @@ final class WriteBarrier {
     private final Function<String, Sql> databases;
     private final Map<String, Holder> holders = new TreeMap<>();
 
-    /** By when every backend has reloaded. */
+    /** The time by which every backend has reloaded its configuration. */
     private Optional<String> since = Optional.empty();
 
     WriteBarrier(Sql server, Function<String, Sql> databases) {

@@ -48,7 +48,7 @@ final class DrainTries {
     private final boolean closesSessions;
     private Optional<Duration> closingSince = Optional.empty();
 
-    /** The names of the transactions that the last try has given up on. */
+    /** The transactions that were still open at the end of the last try. */
     private List<String> overdue = List.of();
 
     DrainTries(Duration limit, boolean mayTerminate, boolean closesSessions) {

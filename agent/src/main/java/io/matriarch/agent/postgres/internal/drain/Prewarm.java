@@ -98,7 +98,7 @@ public record Prewarm(Home home, ServerSettings settings, Waiting waiting, Boole
                         .map(host -> new Upstream(successor.value(), host, pair.port())));
     }
 
-    /** There is one read at a time, so the successor's disk has room for its WAL. */
+    /** One read runs at a time, which leaves the successor's disk bandwidth for its WAL. */
     private long readAll(Statement source, Sql target, Deadline deadline) throws SQLException {
         var bytes = 0L;
         while (!deadline.hasPassed() && isWanted.getAsBoolean()) {

@@ -12,18 +12,18 @@ import java.util.stream.Stream;
 /**
  * Debian's packages. The account of the database needs sudo to change anything.
  *
- * @param asRoot put before what only root may do
- * @param log what the last change said
+ * @param asRoot the prefix of commands that need root
+ * @param log the output of the last change
  */
 public record Apt(ProgramRunner commands, List<String> asRoot, Path log) implements PackageManager {
 
     private static final Duration QUESTION = Duration.ofSeconds(30);
     private static final Duration DOWNLOAD = Duration.ofMinutes(5);
 
-    /** Nobody may break it off in the middle: no package could be installed on the host then until somebody has mended it. */
+    /** An interrupted dpkg blocks all installations on the host until an operator repairs it, so this is long. */
     private static final Duration CHANGE = Duration.ofHours(2);
 
-    /** It writes to a file, for it has to outlive an agent that ends meanwhile, and behind everything else that the host does. */
+    /** It writes to a file, because it has to outlive the agent, and runs at the lowest priority. */
     private static final String RUN = """
             log=$1; shift
             nice -n 19 "$@" >"$log" 2>&1 && exit

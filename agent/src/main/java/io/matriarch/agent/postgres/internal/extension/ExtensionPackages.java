@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /** What Debian calls the packages of PostgreSQL's extensions. */
 public final class ExtensionPackages {
 
-    /** To apt-get a minus at the end means "remove it", and most other signs have a meaning, too. */
+    /** To apt-get a trailing minus means "remove", and most other punctuation has a meaning too. */
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9_-]*[a-z0-9])?");
 
     private static final String PREFIX = "pg-";
@@ -23,7 +23,7 @@ public final class ExtensionPackages {
 
     private ExtensionPackages() {}
 
-    /** Those that may have an extension, the likeliest first; none for what is no name of one. */
+    /** The packages that may provide an extension, the likeliest first; none for an invalid name. */
     public static List<String> of(String extension, int major) {
         if (!NAME.matcher(extension).matches()) {
             return List.of();

@@ -6,7 +6,7 @@ import java.util.Optional;
 /** The packages of this host. Calls block, the last two for minutes. */
 public interface PackageManager {
 
-    /** The package that a file came with, with its version as {@link #install} takes it; empty when it came with none. */
+    /** The package that installed a file, with its version as {@link #install} takes it; empty if there is none. */
     Optional<String> owner(Path file);
 
     boolean isInstalled(String name);
@@ -14,14 +14,14 @@ public interface PackageManager {
     /** Whether it is known and could be installed. */
     boolean isOffered(String name);
 
-    /** Looks for what is offered by now. */
+    /** Updates the package lists. */
     void refresh();
 
     /**
-     * Installs a package and what that needs, removes nothing.
+     * Installs a package with its dependencies, and removes nothing.
      *
-     * @param kept a package that stays as it is, with its version
-     * @return what went wrong, if anything did
+     * @param kept a package that must keep its version, as {@code name=version}
+     * @return the error, if any
      */
     Optional<String> install(String name, String kept);
 }

@@ -33,7 +33,7 @@ public record HostShutdown(Path file, Function<RestRequest, RestReply> orchestra
     public void run() {
         try {
             while (true) {
-                // At the start it can only be left from before a boot.
+                // At the start, the file can only be a leftover from before the boot.
                 if (file.toFile().exists() && !file.toFile().delete()) {
                     return;
                 }

@@ -70,7 +70,7 @@ public final class SoftwareSurvey {
         return durability;
     }
 
-    /** The server may be another one when it answers again. */
+    /** Forgets the results, because the server may have been replaced when it answers again. */
     public void interrupt() {
         found = Optional.empty();
         durability = Optional.empty();

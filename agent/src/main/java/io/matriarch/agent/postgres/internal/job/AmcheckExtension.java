@@ -16,8 +16,8 @@ record AmcheckExtension(JobHost host, ServerSettings settings) {
     private static final Duration ANSWER = Duration.ofSeconds(30);
 
     /**
-     * pg_amcheck names the extension's schema, but the types of its arguments do not match exactly. Whoever can create a function there
-     * can have it called in place of the extension's.
+     * pg_amcheck names the extension's schema, but the types of its arguments do not match exactly. A role that can
+     * create a function in that schema can have it called in place of the extension's.
      */
     private static final String IS_SAFE = """
             SELECT true FROM pg_extension e JOIN pg_namespace n ON n.oid = extnamespace

@@ -75,7 +75,7 @@ record BranchJob(JobRun run) {
         }
     }
 
-    /** Applies production's revocations while nobody else can connect. */
+    /** Applies production's revocations while no user can connect. */
     private void restrict(CopyServer server, BranchAccess access) throws IOException {
         server.startPrivate();
         try (var sql = server.connect(BranchAccess.MAINTENANCE, sessionOptions())) {

@@ -76,7 +76,7 @@ final class JobRun {
         changed.run();
     }
 
-    /** @param share of the phase, of 1 */
+    /** @param share the completed fraction of the phase, from 0 to 1 */
     synchronized void progress(double share) {
         status = new JobStatus(directory.id(), status.phase(), Optional.of((int) (100 * share)), status.result());
     }

@@ -20,7 +20,10 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Copies what this host lacks from one other member. It remembers what it has compared, so a round without news costs one listing. */
+/**
+ * Copies what this host lacks from one other member. It remembers what it has compared, so a round without changes
+ * costs one listing.
+ */
 final class Copier {
 
     private static final Logger LOG = LoggerFactory.getLogger(Copier.class);

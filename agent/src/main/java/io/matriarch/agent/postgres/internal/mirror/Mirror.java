@@ -22,7 +22,9 @@ public final class Mirror {
 
     private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
 
-    /** The agent looks at its repositories every 30 s. Without that for so long, backups have been turned off. */
+    /**
+     * The agent checks its repositories every 30 s. If it has not done so for this long, backups have been turned off.
+     */
     private static final Duration ABANDONED = Duration.ofMinutes(11);
 
     private final MirrorHost host;
@@ -67,7 +69,7 @@ public final class Mirror {
         }
     }
 
-    /** Waits until the WAL that other members have now is here, or cannot be had, or for {@code limit}. */
+    /** Waits at most {@code limit} until the WAL that other members have now is copied, or has failed to be. */
     public void catchUp(Duration limit) {
         var deadline = Deadline.in(limit, host.ticker());
         synchronized (turn) {

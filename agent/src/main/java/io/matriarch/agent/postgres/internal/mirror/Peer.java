@@ -48,7 +48,7 @@ record Peer(InstanceId instance, List<String> psql, ProgramRunner commands, Path
     private static final String OPTIONS = AgentSession.OPTIONS + SuperuserSession.CATALOG_ONLY
             + " -c statement_timeout=2min -c tcp_user_timeout=20s -c client_encoding=UTF8";
 
-    /** The first row is about the server. The links that are left out are only for people. */
+    /** The first row describes the server. The links that are left out exist only for operators. */
     private static final String LIST = """
             COPY (WITH RECURSIVE entry (path, bytes, modified, directory, depth) AS (
                     SELECT unnest(current_setting('matriarch.paths')::text[]), 0::int8, 0::int8, true, 0

@@ -30,7 +30,7 @@ record StanzaDirectory(Path root, ClusterName cluster, ServerFiles files) {
     /** pgBackRest writes it last, and deletes it first. */
     static final String MANIFEST = "backup.manifest";
 
-    /** The disk has no room for more. */
+    /** The disk has too little free space. */
     static final class Full extends IOException {
 
         private static final long serialVersionUID = 1;

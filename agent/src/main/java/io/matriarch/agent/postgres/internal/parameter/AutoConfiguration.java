@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What somebody has said with ALTER SYSTEM. It wins over postgresql.conf, and comes along with a clone. So what is decided here is taken out
- * of it: a primary that were told so to wait for no standby would acknowledge what a failover loses.
+ * The settings of ALTER SYSTEM, in postgresql.auto.conf. They override postgresql.conf, and a clone inherits them. So
+ * the parameters that Matriarch manages are removed: a primary that was told to wait for no standby would acknowledge
+ * commits that a failover loses.
  */
 public final class AutoConfiguration {
 
@@ -45,7 +46,10 @@ public final class AutoConfiguration {
         this.files = files;
     }
 
-    /** Returns whether there was anything to take out. From now on that includes values below {@code ofPrimary}. */
+    /**
+     * Removes the managed parameters, and returns whether there were any. From now on that includes values below {@code
+     * ofPrimary}.
+     */
     public synchronized boolean clean(Map<String, Integer> ofPrimary) throws IOException {
         least = ofPrimary;
         return !takeOut().isEmpty();

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that no declared parameter keeps a server from starting. What PostgreSQL refuses does not get into its configuration, which
- * keeps what it had instead; and a start that fails all the same is tried with what the last one was done with.
+ * Keeps declared parameters from preventing a start. A value that PostgreSQL rejects is not written, and the previous
+ * one stays. A start that still fails is retried with the values of the last successful start.
  */
 public final class DeclaredParameters {
 
@@ -67,11 +67,11 @@ public final class DeclaredParameters {
         this.programs = programs;
     }
 
-    /** What was found out about a declaration. */
+    /** The result of validating a declaration. */
     private record Judged(
             SortedMap<String, String> declared, SortedMap<String, String> refused, SortedMap<String, String> values) {
 
-        /** Refuses these, too, and goes on with what {@code before} says of them. */
+        /** Also rejects {@code others}, and takes their values from {@code before}. */
         Judged refusing(SortedMap<String, String> others, SortedMap<String, String> before) {
             var all = new TreeMap<>(refused);
             all.putAll(others);
@@ -84,7 +84,7 @@ public final class DeclaredParameters {
         }
     }
 
-    /** Those of {@code settings}, as far as the server takes them. */
+    /** The parameters of {@code settings} that the server accepts. */
     public Parameters of(ServerSettings settings) throws IOException {
         var cluster = settings.cluster();
         var hasDefaults = new DefaultParameters(cluster).apply();
@@ -127,7 +127,7 @@ public final class DeclaredParameters {
         return defaults;
     }
 
-    /** That of the data directory; 0 if its programs are not installed. */
+    /** The data directory's major version; 0 if its binaries are not installed. */
     private int major() {
         return forDefaults.map(Programs::major).orElse(0);
     }
@@ -148,7 +148,7 @@ public final class DeclaredParameters {
         libraries.forgetServer();
     }
 
-    /** Looked at each time: somebody may have installed what was missing. */
+    /** Checked each time, because a missing library may have been installed. */
     private SortedMap<String, String> loadable(SortedMap<String, String> values, ClusterSettings cluster) {
         if (!Libraries.areIn(values) || !(programs.get() instanceof Programs.Search.Found(var found))) {
             missing = List.of();
@@ -195,12 +195,12 @@ public final class DeclaredParameters {
         return Files.exists(configuration) ? Configuration.valuesIn(Files.readString(configuration)) : new TreeMap<>();
     }
 
-    /** Of what a standby needs as much as its primary: what that one has now. */
+    /** Sets the primary's current values of the parameters that must not be lower on a standby. */
     public void primaryHas(SortedMap<String, Integer> values) {
         least = values;
     }
 
-    /** What stands in the configuration as the primary has it, and not as declared. */
+    /** Records the parameters that have the primary's value instead of the declared one. */
     public void holds(List<String> names) {
         held = names;
     }
@@ -211,7 +211,7 @@ public final class DeclaredParameters {
         Outcome make() throws IOException;
     }
 
-    /** A start, and others without what may have kept the ones before from succeeding. */
+    /** Starts the server. After a failure it retries without the parameters that may have caused it. */
     public Outcome start(ServerSettings settings, Attempt attempt) throws IOException {
         var outcome = attempt.make();
         var first = outcome;
@@ -226,7 +226,7 @@ public final class DeclaredParameters {
         return first;
     }
 
-    /** The server has started with what is in its configuration. */
+    /** Saves the configuration with which the server has started. */
     private void areProven() {
         try {
             files.update(proven, Files.readString(present));
@@ -236,8 +236,8 @@ public final class DeclaredParameters {
     }
 
     /**
-     * Whatever is declared otherwise than at the last start that succeeded is to blame, until something else is declared; of that, what
-     * PostgreSQL names, if it names any.
+     * Rejects the parameters that differ from the last successful start, until the declaration changes. If PostgreSQL's
+     * error names some of them, only those are rejected. Returns whether another attempt is worthwhile.
      */
     private boolean areToBlame(ServerSettings settings, String why) throws IOException {
         var now = judgedFor(settings);
@@ -250,11 +250,11 @@ public final class DeclaredParameters {
                 .forEach(name -> blamed.put(name, "PostgreSQL does not start with this value: " + reason));
         var next = now.refusing(blamed, before);
         judged = next;
-        // Another attempt with the same would end the same.
+        // Another attempt with the same values would fail too.
         return !next.values().equals(now.values());
     }
 
-    /** What the server says, with what is known here; {@code version} is the declared major one. */
+    /** Adds the agent's findings to the server's report. {@code version} is the declared major version. */
     public PostgresReport complete(
             PostgresReport said,
             Optional<Integer> version,

@@ -16,11 +16,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Libraries that a server shall load. It does not start without one of them, so those that the host lacks are left out. */
+/**
+ * The libraries that a server preloads. It does not start if one is missing, so those that the host lacks are left out.
+ */
 public final class Libraries {
 
     private static final Duration ANSWER = Duration.ofSeconds(1);
-    /** Anybody may set it, so PostgreSQL looks in a directory of its own. */
+    /** Any user may set it, so PostgreSQL loads these only from its plugins directory. */
     private static final String FOR_EVERYBODY = "local_preload_libraries";
 
     private static final List<String> LISTS =
@@ -35,17 +37,17 @@ public final class Libraries {
         this.sql = sql;
     }
 
-    /** Where a server looks for them; empty when somebody has changed that. */
+    /** The server's library directory; empty if dynamic_library_path was changed. */
     private record Place(Optional<Path> directory) {}
 
     /**
      * Parameters that a server can start with.
      *
-     * @param missing the libraries that are in none of their lists any more
+     * @param missing the libraries that were left out
      */
     record Loadable(SortedMap<String, String> parameters, List<String> missing) {}
 
-    /** Asks the server where it looks, if it runs; one that does not yet looks where its own are. */
+    /** Asks a running server for its library directory. Until one answers, that of its binaries is used. */
     void askServer() {
         sql.ask(ANSWER, Libraries::directory).toOptional().ifPresent(answer -> place = new Place(answer));
     }
@@ -67,7 +69,7 @@ public final class Libraries {
         return LISTS.stream().anyMatch(list -> parameters.containsKey(list));
     }
 
-    /** The same parameters without what is not there. */
+    /** The same parameters without the missing libraries. */
     Loadable of(SortedMap<String, String> parameters, Programs programs) {
         var known = place;
         var directory = known == null ? programs.libraries() : known.directory();

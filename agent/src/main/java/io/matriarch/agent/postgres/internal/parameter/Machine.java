@@ -7,14 +7,13 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 
 /**
- * How big the machine is that a server runs on; in a container, what that may use.
+ * The size of the server's machine; in a container, its limits.
  *
  * @param memory bytes
- * @param disk bytes in all, of the file system with the data
+ * @param disk total bytes of the data directory's file system
  */
 public record Machine(long memory, int cores, long disk) {
 
-    /** This one. */
     public static Machine at(Path directory) {
         return new Machine(
                 Memory.BYTES,

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks PostgreSQL's own program what it thinks of parameters. It reads them as at a start and says why it would not; nothing is started,
- * so a running server hears nothing of it.
+ * Validates parameters with {@code postgres -C}, which reads them as a start would. It starts nothing, and does not
+ * affect a running server.
  */
 public final class ParameterCheck {
 
@@ -34,18 +34,18 @@ public final class ParameterCheck {
     private final ServerFiles files;
     private final ProgramRunner commands;
 
-    /** @param directory where a file may lie for a moment */
+    /** @param directory for a temporary file */
     public ParameterCheck(Path directory, ServerFiles files, ProgramRunner commands) {
         this.directory = directory;
         this.files = files;
         this.commands = commands;
     }
 
-    /** Those that it does not take, and why. */
+    /** The parameters that PostgreSQL rejects, with its reasons. */
     SortedMap<String, String> refused(SortedMap<String, String> parameters, Programs programs) {
         var refused = new TreeMap<String, String>();
         var left = new TreeMap<>(parameters);
-        // Of names that it does not know it speaks before it looks at any value.
+        // PostgreSQL reports unknown names before it checks any value.
         while (!left.isEmpty()) {
             var news = complaints(left, programs);
             refused.putAll(news);
@@ -93,13 +93,13 @@ public final class ParameterCheck {
         }
     }
 
-    /** Then the next start tells. */
+    /** The next start then shows whether they are valid. */
     private static SortedMap<String, String> unknown(String why) {
         LOG.warn("cannot validate the declared parameters with PostgreSQL: {}", why);
         return new TreeMap<>();
     }
 
-    /** By parameter, what is said of it in {@code output}, each with the hint that follows. */
+    /** The errors in {@code output} by parameter, each with the hint that follows it. */
     static SortedMap<String, String> complaintsIn(String output, Collection<String> names) {
         var complaints = new TreeMap<String, String>();
         var last = Optional.<String>empty();

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of its configuration a running server will have only after a restart. That changes when it reads its configuration, and going
- * through all parameters costs more than the rest of a look: so they are asked for once each time.
+ * The parameters of a running server that wait for a restart. Reading all parameters costs more than the rest of a
+ * health check, so they are read once after each reload.
  */
 public final class PendingParameters {
 
@@ -24,10 +24,10 @@ public final class PendingParameters {
     private record Known(String loadedAt, SortedMap<String, String> pending) {}
 
     /**
-     * What a server makes of its parameters, as far as it can say.
+     * The server's own view of its parameters.
      *
      * @param declared the mark in its configuration
-     * @param loadedAt when this session has read that
+     * @param loadedAt when this session last read the configuration
      */
     public ParameterReport at(Connection connection, @Nullable String declared, String loadedAt) throws SQLException {
         var last = known;

@@ -6,8 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a kind of work asks of PostgreSQL's parameters on a machine. How many connections there may be is the same on every machine: a
- * standby does not start with fewer than its primary has.
+ * The parameter defaults for a kind of workload on a machine. max_connections is the same on every machine, because a
+ * standby does not start with less than its primary.
  *
  * @see <a href="https://www.postgresql.org/docs/15/runtime-config-resource.html">Resource Consumption</a>
  */
@@ -31,16 +31,16 @@ final class Tuning {
         values.put("work_mem", megabytes(workMemory(spec.kind(), buffers / connections)));
         values.put("max_parallel_workers", Integer.toString(Math.max(2, machine.cores())));
         values.put("max_parallel_workers_per_gather", Integer.toString(parallel(spec.kind(), machine.cores())));
-        // Solid state: a page anywhere costs hardly more than the next one.
+        // Assumes SSDs.
         values.put("random_page_cost", "1.1");
         values.put("effective_io_concurrency", "200");
-        // Also what has to be gone through after a crash.
+        // This also bounds the WAL that crash recovery replays.
         values.put("max_wal_size", megabytes(between(GIGABYTE, machine.disk() / 64, 8 * GIGABYTE)));
         values.put("max_slot_wal_keep_size", megabytes(between(4 * GIGABYTE, machine.disk() / 5, 1024 * GIGABYTE)));
         return values;
     }
 
-    /** Of one step of a query; a query has many, and every connection may have one. */
+    /** work_mem applies to each step of a query, and every connection may run one. */
     private static long workMemory(Kind kind, long fairShare) {
         return switch (kind) {
             case OLTP, CRIT -> between(8 * MEGABYTE, fairShare, 256 * MEGABYTE);

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** Takes a copy of a running server with pg_basebackup, the WAL of its duration included. */
+/** Clones a running server with pg_basebackup, including the WAL written meanwhile. */
 public final class BaseBackup {
 
     /** How long it may go without using a processor or a disk, as it does while the source writes its checkpoint. */

@@ -36,7 +36,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whether the data here could stream from a leader: its past beside ours, and the WAL itself where both still have it. */
+/**
+ * Decides whether the local data can stream from an upstream. It compares their timeline histories, and the WAL itself
+ * where both still have it.
+ */
 public final class Comparison {
 
     /** SQLSTATEs: no rule in pg_hba.conf, no privilege, no such database, a closed database. */
@@ -58,10 +61,13 @@ public final class Comparison {
     private final HistoryFiles histories;
     private final Ticker ticker;
 
-    /** The leader and its past, if the last comparison of the stopped server has found a {@link TornRecord}. */
+    /**
+     * The upstream and its timeline history, if the last comparison of the stopped server has found a {@link
+     * TornRecord}.
+     */
     private volatile Optional<Map.Entry<Upstream, Fitness.Past>> tornBefore = Optional.empty();
 
-    /** @param look what the server here says of itself, while it runs */
+    /** @param look the local server's status; empty unless it runs */
     public Comparison(
             Home home,
             Supplier<ServerSettings> settings,
@@ -85,7 +91,7 @@ public final class Comparison {
         this.ticker = ticker;
     }
 
-    /** The way to ask a leader about its past; the caller closes it. */
+    /** Opens a session with the upstream. The caller closes it. */
     public LeaderHistory historyOf(Upstream leader) {
         var now = settings.get();
         return new LeaderHistory(leader, new ServerTls(now, home.secrets()).towards(leader), settings, login, ticker);
@@ -97,11 +103,11 @@ public final class Comparison {
         }
     }
 
-    /** Over a connection that the caller goes on using: a login costs a new agent more than all questions. */
+    /** Uses a session that the caller keeps, because a login costs a new agent more than all the queries. */
     public Fit with(Upstream leader, LeaderHistory history) {
         try {
             var report = look.get();
-            // Before the leader is asked: a streaming standby would otherwise seem to be ahead of it.
+            // Before the upstream is asked: a streaming standby would otherwise seem to be ahead of it.
             var ours = report.flatMap(this::ownPast);
             var theirs = report.isEmpty() ? history.pastPatiently() : history.past();
             if (!(theirs instanceof Sql.Answer.Value<Fitness.Past>(var past))) {
@@ -200,7 +206,10 @@ public final class Comparison {
                 && history.waitsFor(StandbyName.of(settings.get().instance(), leader.epoch()));
     }
 
-    /** A standby that is not consistent yet may lack WAL for that. Then it is known what it needs, if not what it has. */
+    /**
+     * A standby that is not consistent yet may lack WAL for that. Then the WAL that it needs is known, although its end
+     * is not.
+     */
     private Fit whenEndIsUnknown(Upstream leader, Fitness.Past theirs, LeaderHistory history) {
         try {
             var gap = wal.gap();
@@ -249,8 +258,9 @@ public final class Comparison {
     }
 
     /**
-     * Streaming begins with the WAL file in which ours ends. What a leader does not answer is not held against it; but a server outside may
-     * not let us ask, and then it is to be said. When it has that file, and our slot there keeps nothing any more, the slot is made anew.
+     * Streaming begins with the segment in which the local WAL ends. A member that does not answer is assumed to have
+     * it; an external upstream's refusal is reported. If the WAL is available and this standby's slot there is lost,
+     * the slot is recreated.
      */
     private Fit ifWalIsKept(Lsn end, Upstream leader, Fitness.Past theirs, LeaderHistory history) throws IOException {
         var now = settings.get();
@@ -282,7 +292,7 @@ public final class Comparison {
                 WalFiles.fileName(Timelines.timelineOfSegment(leader, segment, bytes), segment, bytes), settings.get());
     }
 
-    /** So that the leader still has the WAL when it is asked for. */
+    /** Creates this standby's slot on the upstream, so that the WAL is retained until it streams. */
     public void reserveWal(Upstream leader) {
         try (var history = historyOf(leader)) {
             reserveWal(leader, history);

@@ -47,7 +47,7 @@ public final class RewindWal implements AutoCloseable {
         this.reusedFrom = forkSegment;
     }
 
-    /** Copies the leader's segments that are older than all here, newest first, for as long as it has them. */
+    /** Copies the upstream's segments that are older than all local ones, newest first, for as long as it has them. */
     public void fetchOlder(LeaderHistory leader) throws IOException {
         long oldest;
         try (var entries = Files.list(wal)) {
@@ -104,8 +104,9 @@ public final class RewindWal implements AutoCloseable {
     }
 
     /**
-     * After {@link #preserve}: takes the preserved segments in place of the leader's, back from the divergence to the first that either lacks.
-     * The comparison has read them from the start of recovery on. Older ones are read here, and not taken if one is damaged.
+     * After {@link #preserve}: uses the preserved segments in place of the upstream's, back from the divergence to the
+     * first that either lacks. The comparison has read them from the start of recovery on. Older ones are read here,
+     * and not used if one is damaged.
      */
     public void reuse(LeaderHistory leader, ControlFile control) throws IOException {
         var first = forkSegment;

@@ -33,18 +33,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The server's postgresql.conf as a function of its settings. Written anew before every start, because a clone and a rewind
- * bring the leader's along.
+ * Renders postgresql.conf from a server's settings. It is rewritten before every start, because a clone and a rewind
+ * copy the upstream's file.
  *
  * @param sockets directory of the unix socket
  * @param passwordFile libpq's password file for the replication role
  * @param waitsFor synchronous_standby_names
- * @param parameters those that somebody declared, as far as the server takes them
- * @param archiveCommand by which WAL is archived; empty where the cluster has no backups
- * @param delay by how much a standby applies later what is committed; empty where it does so at once
- * @param certificate with which clients can encrypt, once there is one
- * @param restoreCommand by which WAL is fetched from the archive; empty where the cluster has no backups
- * @param inherited the parameters that an adopted server had; they take the place of ours, except where failover depends on ours
+ * @param parameters the declared parameters that the server accepts
+ * @param archiveCommand empty if the cluster has no backups
+ * @param delay the replay delay of a delayed standby
+ * @param certificate the self-signed certificate, once it exists
+ * @param restoreCommand empty if the cluster has no backups
+ * @param inherited the parameters that an adopted server had; they replace Matriarch's, except those that failover
+ *     depends on
  */
 public record Configuration(
         ServerSettings settings,
@@ -63,12 +64,13 @@ public record Configuration(
     public static final String NOBODY = "";
 
     /**
-     * Every commit waits, for nobody has this name: what a standby is told, so that one that is promoted acknowledges nothing before it
-     * has heard by whom to count. PostgreSQL's checkpointer has to know, and is given the time in which it is a standby.
+     * Blocks every commit, because no standby has this name. A standby gets this value so that after a promotion it
+     * acknowledges nothing until its synchronous standbys are set. It is set early because the checkpointer has to have
+     * read it by then.
      */
     public static final String FOR_EVER = "ANY 1 (\"nobody\")";
 
-    /** The names of these standbys in this epoch. */
+    /** synchronous_standby_names for these standbys in this epoch. */
     public static String waitingFor(Epoch epoch, StandbySet standbys) {
         return standbys.isEmpty()
                 ? NOBODY
@@ -82,7 +84,7 @@ public record Configuration(
 
     private static final String DELAY = "recovery_min_apply_delay";
 
-    /** A parameter of our own: the server tells by it which declaration it has read. */
+    /** A custom parameter by which the server shows which declaration it has loaded. */
     static final String MARK = "matriarch.parameters";
 
     private static final Pattern LINE = Pattern.compile("([a-z0-9_$.]+) = ('.*')", Pattern.DOTALL);
@@ -90,7 +92,7 @@ public record Configuration(
     private static final String UPSTREAM_MARK = "# standby of ";
     private static final String AS_PRIMARY = " primary";
     private static final String WAITS_FOR = "synchronous_standby_names = ";
-    /** Of synchronous_commit, by which an acknowledged write is on the disk of a standby. */
+    /** The values of synchronous_commit with which an acknowledged commit is on a standby's disk. */
     private static final List<String> DURABLE = List.of("on", "remote_apply", "true", "yes", "1");
 
     private static final String DURABLE_MARK = "# synchronous_commit cannot be lowered.";
@@ -102,14 +104,14 @@ public record Configuration(
 
     private static final String SENDER_OPTION = " options=-cwal_sender_timeout=" + STREAM_TIMEOUT;
 
-    /** Declared parameters that are not taken over, because they are fixed or no names of settings. */
+    /** The declared parameters that are ignored, because Matriarch manages them or their names are invalid. */
     public List<String> ignoredParameters() {
         return settings.cluster().parameters().keySet().stream()
                 .filter(name -> FixedParameters.contains(name) || !isSettingName(name))
                 .toList();
     }
 
-    /** Those that are, by name as PostgreSQL compares it. */
+    /** The declared parameters that are not ignored, by their names in lower case. */
     public static SortedMap<String, String> takenOver(SortedMap<String, String> declared) {
         var taken = new TreeMap<String, String>();
         declared.forEach((name, value) -> {
@@ -124,20 +126,21 @@ public record Configuration(
         return name.matches("[A-Za-z_][A-Za-z0-9_$]*(\\.[A-Za-z_][A-Za-z0-9_$]*)*");
     }
 
-    /** What a server is started as. */
+    /** The role that a server is started in. */
     public sealed interface StartAs {
-        /** A primary that was one. */
+        /** A primary that stays on its timeline. */
         record Primary() implements StartAs {}
 
         /** The target of pg_rewind. Its crash recovery removes no WAL, and pg_rewind may fetch WAL from the archive. */
         record RewindTarget() implements StartAs {}
 
-        /** A primary on a new timeline that was a standby: it replays all the WAL it has, then forks off. */
+        /** A standby that replays all its WAL, and then becomes a primary on a new timeline. */
         record PromotedAtStart() implements StartAs {}
 
         /**
-         * @param hurries whether clients may be waiting for it to stream. The first WAL file of the next leader's timeline is not filled with zeros
-         *     then, which takes a disk tens of milliseconds. Only for that moment: where room was not taken beforehand, a full disk ends the server
+         * @param hurries whether clients may be waiting for it to stream. The first segment of the new primary's
+         *     timeline is then not filled with zeros, which takes tens of milliseconds. This is only temporary, because
+         *     without preallocation a full disk crashes the server
          */
         record Standby(Upstream upstream, boolean hurries) implements StartAs {
             public Standby(Upstream upstream) {
@@ -145,11 +148,11 @@ public record Configuration(
             }
         }
 
-        /** A standby that streams from nobody, because it is about to be promoted. */
+        /** A standby without an upstream, because it is about to be promoted. */
         record StandbyOfNobody() implements StartAs {}
     }
 
-    /** From whom a server streams, by the postgresql.conf that was rendered for it. */
+    /** The upstream in a rendered postgresql.conf. */
     public static Optional<Upstream> upstreamIn(String rendered) {
         return rendered.lines()
                 .filter(line -> line.startsWith(UPSTREAM_MARK))
@@ -179,7 +182,7 @@ public record Configuration(
                 : Stream.empty();
     }
 
-    /** For whom commits wait, by the postgresql.conf that was rendered for it. */
+    /** synchronous_standby_names in a rendered postgresql.conf. */
     public static String waitsForIn(String rendered) {
         return rendered.lines()
                 .filter(line -> line.startsWith(WAITS_FOR))
@@ -204,12 +207,12 @@ public record Configuration(
                 || !waitsForIn(rendered).equals(NOBODY);
     }
 
-    /** Whether a server applies later what is committed, by the postgresql.conf that was rendered for it. */
+    /** Whether a rendered postgresql.conf has a replay delay. */
     public static boolean isDelayedIn(String rendered) {
         return valuesIn(rendered).containsKey(DELAY);
     }
 
-    /** All parameters with their values, by the postgresql.conf that was rendered. */
+    /** All parameters of a rendered postgresql.conf. */
     public static SortedMap<String, String> valuesIn(String rendered) {
         var values = new TreeMap<String, String>();
         rendered.lines()
@@ -220,8 +223,8 @@ public record Configuration(
     }
 
     /**
-     * Those that a standby has to have as its primary has them, with these values: it does not start with less, and its primary does not
-     * have what is declared yet.
+     * The parameters that a standby holds at its primary's value: the declared value is lower, the primary does not
+     * have it yet, and the standby would not start with it.
      */
     public SortedMap<String, String> held(StartAs role) {
         var held = new TreeMap<String, String>();
@@ -298,7 +301,7 @@ public record Configuration(
         return altered.contains("wal_sender_timeout") ? rendered.replace(SENDER_OPTION, "") : rendered;
     }
 
-    /** What a declared parameter may change. */
+    /** The defaults, which declared parameters override. */
     private Map<String, String> defaults() {
         var slots = Math.max(LEAST_SLOTS, 2 * settings.members().size() + 8);
         var values = new TreeMap<String, String>();
@@ -366,8 +369,8 @@ public record Configuration(
     }
 
     /**
-     * Whether a rule of access asks for it, or somebody has declared a certificate. Clients would use it wherever it is offered, and those
-     * who all connect anew after a change of leaders would wait for each other's handshakes.
+     * Whether an access rule demands TLS, or a certificate is declared. Otherwise it stays off: clients use TLS
+     * wherever it is offered, and when all reconnect after a failover they would wait for each other's handshakes.
      */
     private boolean isEncryptionWanted() {
         return parameters.values().containsKey("ssl_cert_file")
@@ -485,7 +488,7 @@ public record Configuration(
         return values;
     }
 
-    /** Its primary does not keep dead rows for what a delayed standby could still show: that would be for as long as the delay. */
+    /** A delayed standby sends no feedback, which would make its primary keep dead rows for as long as the delay. */
     private void beLate(Map<String, String> values) {
         delay.ifPresent(late -> {
             values.put(DELAY, late.toMillis() + "ms");
@@ -494,8 +497,8 @@ public record Configuration(
     }
 
     /**
-     * How the replication role connects to another member to copy it; the password is in a file. Under a name whose
-     * acknowledgements nobody counts.
+     * The connection string for cloning or rewinding from another member. The password is in a file, and the
+     * application name is never that of a synchronous standby.
      */
     public String connectionTo(Upstream upstream) {
         return connection(

@@ -17,10 +17,11 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * pg_control as it lies on the disk. At a switchover and after a crash everybody waits for what it says, and a program that prints it takes
- * longer than all else on a busy machine.
+ * Parses the binary pg_control. A switchover and a crash recovery wait for its contents, and on a busy machine running
+ * pg_controldata takes longer than all the rest.
  *
- * @see <a href="https://github.com/postgres/postgres/blob/REL_15_STABLE/src/include/catalog/pg_control.h">pg_control.h</a>
+ * @see <a
+ *     href="https://github.com/postgres/postgres/blob/REL_15_STABLE/src/include/catalog/pg_control.h">pg_control.h</a>
  */
 public final class ControlBytes {
 
@@ -45,7 +46,7 @@ public final class ControlBytes {
             "in archive recovery",
             "in production");
 
-    /** In the order in which they lie there. */
+    /** In the order of the file. */
     private static final List<String> SETTINGS = List.of(
             "max_connections",
             "max_worker_processes",
@@ -55,7 +56,9 @@ public final class ControlBytes {
 
     private ControlBytes() {}
 
-    /** What it says; empty when it is of another layout, damaged, or just being written: then the program of its version is asked. */
+    /**
+     * Empty if the file has an unknown layout, is damaged, or is being written. The caller then runs pg_controldata.
+     */
     public static Optional<ControlFile> read(Path file) throws IOException {
         return parse(Files.readAllBytes(file));
     }

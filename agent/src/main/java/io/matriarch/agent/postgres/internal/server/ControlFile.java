@@ -11,14 +11,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What pg_controldata prints, as far as it matters here.
+ * The fields of pg_control that the agent uses.
  *
  * @param state such as "in production", "shut down", "shut down in recovery"
  * @param redo where recovery would start
  * @param checkpointTimeline of the last checkpoint; stale for a while after a promotion
  * @param recoveryTimeline of the point that recovery must reach, when there is one; fresh after a promotion
  * @param segmentBytes of a WAL file
- * @param settings those of the primary of which a standby needs as much, by the name of the parameter
+ * @param settings the primary's values of the parameters that must not be lower on a standby
  * @see <a href="https://www.postgresql.org/docs/15/app-pgcontroldata.html">pg_controldata</a>
  */
 public record ControlFile(
@@ -32,7 +32,7 @@ public record ControlFile(
         long segmentBytes,
         SortedMap<String, Integer> settings) {
 
-    /** Each as pg_controldata calls it, beside the parameter's name. */
+    /** Each parameter's name, and its label in pg_controldata. */
     private static final List<List<String>> SETTINGS = List.of(
             List.of("max_connections", "max_connections"),
             List.of("max_worker_processes", "max_worker_processes"),
@@ -94,12 +94,12 @@ public record ControlFile(
                 .orElse(checkpointTimeline);
     }
 
-    /** Then its last checkpoint is the last that its WAL has. */
+    /** If so, its last checkpoint is the last record of its WAL. */
     public boolean wasPrimaryAtShutdown() {
         return state.equals("shut down");
     }
 
-    /** Then its data files have no change from after {@link #recoveryEnd}. */
+    /** If so, its data files have no change from after {@link #recoveryEnd}. */
     public boolean wasStandby() {
         return state.equals("in archive recovery") || state.equals("shut down in recovery");
     }

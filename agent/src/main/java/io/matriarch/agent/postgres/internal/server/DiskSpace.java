@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** How much room there is: the kernel knows it without asking the disk. */
+/** Measures free disk space. The kernel answers without disk I/O. */
 public final class DiskSpace {
 
     private DiskSpace() {}

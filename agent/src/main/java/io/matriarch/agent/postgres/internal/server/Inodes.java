@@ -11,7 +11,7 @@ import java.util.Optional;
 /** How many more files a file system can hold. */
 public record Inodes(long free, long total) {
 
-    /** Of {@code struct statvfs} on 64-bit Linux: room for it, and the offsets of f_files and f_favail. */
+    /** For {@code struct statvfs} on 64-bit Linux: a size that holds it, and the offsets of f_files and f_favail. */
     private static final long STRUCT_BYTES = 256;
 
     private static final long TOTAL = 40;

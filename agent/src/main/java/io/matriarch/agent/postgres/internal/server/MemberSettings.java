@@ -12,12 +12,15 @@ public final class MemberSettings {
 
     private MemberSettings() {}
 
-    /** By how much it applies WAL later than it gets it; empty where it does so at once. */
+    /** This member's replay delay; empty if it has none. */
     public static Optional<Duration> delay(ServerSettings settings) {
         return Member.delay(settings.instance(), settings.members(), settings.cluster());
     }
 
-    /** Whether that is a member of the cluster. Elsewhere nothing is left behind, such as a slot that keeps WAL for ever. */
+    /**
+     * Whether that server is a member of the cluster. On any other the agent creates nothing, such as a slot that would
+     * retain WAL for ever.
+     */
     public static boolean isMember(ServerSettings settings, Upstream server) {
         return settings.members().stream()
                 .anyMatch(member -> member.instance().value().equals(server.instance()));

@@ -5,12 +5,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The declared parameters as a server may have them.
+ * The declared parameters, as far as the server accepts them.
  *
- * @param mark of the declaration, by which the server tells that it has read it
- * @param values by name; of what PostgreSQL refuses, what was there before
- * @param usual what counts where nothing is declared, if not the same on every machine
- * @param least of those settings of which a standby needs as much as its primary has, or it does not start
+ * @param mark identifies the declaration, so that the server can show that it has loaded it
+ * @param values by name; a rejected parameter has its previous value
+ * @param usual the defaults that depend on the machine
+ * @param least the primary's values of the parameters that must not be lower on a standby
  * @see <a href="https://www.postgresql.org/docs/15/hot-standby.html#HOT-STANDBY-ADMIN">Administrator's overview</a>
  */
 public record Parameters(

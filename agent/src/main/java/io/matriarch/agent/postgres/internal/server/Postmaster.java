@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The server's main process: started as our child, or adopted. It outlives the agent; its output goes to a file. */
+/** The server's main process, started by the agent or adopted. It outlives the agent, and its output goes to a file. */
 public final class Postmaster {
 
     private static final Logger LOG = LoggerFactory.getLogger(Postmaster.class);
@@ -59,7 +59,7 @@ public final class Postmaster {
         this.waiting = waiting;
     }
 
-    /** The listener hears of an end before another server is started, or not at all. It must not block. */
+    /** The listener is called for an exit before the next server starts, or not at all. It must not block. */
     public void onExit(Runnable listener) {
         exitListeners.add(listener);
     }
@@ -70,15 +70,18 @@ public final class Postmaster {
         return current != null && Processes.isAlive(current) ? Optional.of(current.pid()) : Optional.empty();
     }
 
-    /** How often it was killed. Whoever is to start it asks first, so that a start which takes several attempts ends with a fence. */
+    /**
+     * How often it was killed. A caller reads this before a start, so that a fence also ends a start that takes several
+     * attempts.
+     */
     public long fences() {
         return fences.get();
     }
 
     /**
-     * Starts it and returns once it has taken hold of its data directory and its port, or has failed to.
+     * Starts it, and returns once it has locked its data directory and bound its port, or has failed.
      *
-     * @param fencesBefore how often it had been killed when this was decided
+     * @param fencesBefore the value of {@link #fences} when the start was decided
      */
     public Outcome start(Programs programs, long fencesBefore) {
         return start(programs, fencesBefore, false);
@@ -160,7 +163,7 @@ public final class Postmaster {
                 : new Outcome.Failed("PostgreSQL exited with code " + process.exitValue() + ": " + logSince(logBefore));
     }
 
-    /** What it has written to its log since then; the end of that when it is much. */
+    /** The end of what it has logged since {@code offset}. */
     private String logSince(long offset) {
         try (var channel = FileChannel.open(log)) {
             var from = Math.max(offset, channel.size() - QUOTED_LOG_BYTES);
@@ -220,7 +223,7 @@ public final class Postmaster {
         running().ifPresent(signal::send);
     }
 
-    /** Ends everything at once; safe against a start in another thread. Done once its address can be used again. */
+    /** Kills all its processes, also during a start in another thread. Done once its port can be used again. */
     public Outcome kill() {
         fences.incrementAndGet();
         var deadline = waiting.deadline(KILL_PATIENCE);

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** Finds the programs of sidecars. */
 public final class ProgramPath {
 
-    /** Where Debian puts servers, which is not on everybody's path. */
+    /** Where Debian installs daemons, which is not on every user's PATH. */
     private static final List<String> MORE_PLACES = List.of("/usr/sbin", "/sbin", "/usr/local/sbin");
 
     private ProgramPath() {}

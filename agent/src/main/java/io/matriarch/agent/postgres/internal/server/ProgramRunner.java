@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Runs programs to their end. Never hand a secret to it: arguments and environment can be read by others. */
+/** Runs programs until they exit. Never pass a secret: other users can read arguments and environment. */
 public final class ProgramRunner {
 
     /** Output that grows with age or size is {@linkplain #stream streamed} instead. */
@@ -29,7 +29,7 @@ public final class ProgramRunner {
 
     private static final int SHORT_OUTPUT = 256 << 10;
 
-    /** Of what is said beside it the end is kept, for an error is there. */
+    /** The end of standard error is kept, because the error is there. */
     private static final int MOST_ERRORS = 32 << 10;
 
     private static final int NOT_FOUND = 127;
@@ -53,21 +53,21 @@ public final class ProgramRunner {
 
     /** How a program ended. */
     public sealed interface Ran {
-        /** By itself. */
+        /** It has exited by itself. */
         record Exited(int code, String output, String errors) implements Ran {
             public boolean succeeded() {
                 return code == 0;
             }
         }
 
-        /** It was killed when the patience ran out. */
+        /** It was killed at its timeout. */
         record TimedOut(String program) implements Ran {}
 
         /** It could not be started. */
         record NotStarted(String why) implements Ran {}
     }
 
-    /** PostgreSQL's own variables of our environment do not leak into its programs, and messages come in English. */
+    /** Removes the agent's PG variables from a program's environment, and sets English messages. */
     public static void sanitize(Map<String, String> environment) {
         environment.keySet().removeIf(name -> name.startsWith("PG") || name.startsWith("LC_"));
         environment.put("LC_ALL", "C");
@@ -79,12 +79,12 @@ public final class ProgramRunner {
         return new ProgramRunner(account, workingDirectory, SHORT_OUTPUT);
     }
 
-    /** Runs it, and kills it when the patience runs out. */
+    /** Runs it, and kills it after {@code patience}. */
     public Ran run(List<String> words, Duration patience) {
         return run(words, Map.of(), patience, line -> {});
     }
 
-    /** Runs it; {@code errorLine} hears every line of its standard error as it comes, from another thread. */
+    /** Runs it. {@code errorLine} receives each line of its standard error, on another thread. */
     public Ran run(List<String> words, Map<String, String> environment, Duration patience, Consumer<String> errorLine) {
         return run(words, environment, NO_INPUT, within(patience), errorLine);
     }

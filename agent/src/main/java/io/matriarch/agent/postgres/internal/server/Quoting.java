@@ -31,7 +31,7 @@ public final class Quoting {
                 + '\'';
     }
 
-    /** What {@link #setting} was made of. */
+    /** The inverse of {@link #setting}. */
     static String settingValue(String quoted) {
         var value = new StringBuilder();
         for (var i = 1; i < quoted.length() - 1; i++) {

@@ -5,7 +5,7 @@ import io.matriarch.agent.postgres.Waiting;
 import java.time.Duration;
 import java.util.List;
 
-/** Whether a server that accepts no connections yet gets on with its recovery, by what its processes show. */
+/** Whether a server that accepts no connections yet makes progress in its recovery, judged by its processes. */
 public final class RecoveryProgress {
 
     private static final Duration SAMPLING = Duration.ofMillis(200);

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.postgresql.util.PasswordUtil;
 
 /**
- * What PostgreSQL keeps instead of a password. It is made here, so that no password is ever part of an SQL statement, and with
- * that of a log.
+ * A SCRAM verifier, which PostgreSQL stores instead of a password. The agent computes it, so that no password appears
+ * in a statement or a log.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc5802#section-3">RFC 5802, section 3</a>
  */
@@ -27,7 +27,7 @@ public final class ScramVerifier {
         this.storedKey = storedKey;
     }
 
-    /** A fresh one, with a salt of its own, as text for {@code ALTER ROLE ... PASSWORD}. */
+    /** A new verifier with a random salt, as text for {@code ALTER ROLE ... PASSWORD}. */
     public static String of(String password) {
         return PasswordUtil.encodeScramSha256(password.toCharArray());
     }

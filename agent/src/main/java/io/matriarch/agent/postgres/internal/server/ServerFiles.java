@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Files and directories of one server, owned by its account, for nobody else to read. */
+/** Creates and replaces a server's files and directories. They belong to its account, and no other can read them. */
 public final class ServerFiles {
 
     /** Of {@code sun_path}, less the NUL. */
@@ -57,7 +57,7 @@ public final class ServerFiles {
                         : Files.getOwner(parent).getName().equals(account.name()));
     }
 
-    /** Replaces a link at once by another. */
+    /** Replaces a symbolic link atomically. */
     public void link(Path link, Path target) throws IOException {
         var fresh = link.resolveSibling("." + link.getFileName() + ".new");
         Files.deleteIfExists(fresh);
@@ -65,14 +65,14 @@ public final class ServerFiles {
         rename(fresh, link);
     }
 
-    /** Copies a file as the account's, and does not return before that is on the disk. */
+    /** Copies a file for the server's account, and syncs the copy. */
     public void copy(Path from, Path to) throws IOException {
         Files.copy(from, to);
         account.own(to);
         sync(to);
     }
 
-    /** Replaces a file at once by another, of mode 0600, that is on the disk before it gets its name. */
+    /** Replaces a file atomically and durably, with mode 0600. */
     public void write(Path file, String text) throws IOException {
         var fresh = fresh(file, text);
         sync(fresh);
@@ -89,8 +89,8 @@ public final class ServerFiles {
     }
 
     /**
-     * Replaces a file at once by another, unless it says that already. For what is written anew before every start: it need not outlive
-     * a loss of power, and the disk is not waited for.
+     * Replaces a file atomically unless it has that text already, without fsync. For files that are rewritten before
+     * every start, and so need not survive a power loss.
      */
     public void configure(Path file, String text) throws IOException {
         if (!holds(file, text)) {
@@ -131,7 +131,7 @@ public final class ServerFiles {
         }
     }
 
-    /** Renames, and does not return before that is on the disk. */
+    /** Renames atomically, and syncs the directory. */
     public void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         sync(Objects.requireNonNull(to.getParent()));
@@ -154,7 +154,7 @@ public final class ServerFiles {
         Files.deleteIfExists(directory);
     }
 
-    /** The bytes of all files below, as of now; files come and go meanwhile. */
+    /** The total size of the files below a directory. Files may come and go meanwhile. */
     public static long size(Path directory) {
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             return sizeOrZero(directory);
@@ -188,7 +188,7 @@ public final class ServerFiles {
                         ".s.PGSQL." + port);
     }
 
-    /** In a directory that everybody can write, somebody may have been first. */
+    /** Another user may have created it first in /tmp. */
     private void requirePrivate(Path directory) throws IOException {
         var owner = Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).getName();
         var permissions =
@@ -228,7 +228,7 @@ public final class ServerFiles {
         }
     }
 
-    /** For people. The message of a file system's exception is often only a path. */
+    /** Describes an exception for an operator. The message of a FileSystemException is often only a path. */
     public static String describe(IOException e) {
         return e instanceof FileSystemException || e.getMessage() == null ? e.toString() : e.getMessage();
     }

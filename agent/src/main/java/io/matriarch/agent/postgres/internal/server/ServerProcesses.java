@@ -33,7 +33,7 @@ public final class ServerProcesses {
         return realData().map(Processes::in).orElse(List.of());
     }
 
-    /** What {@code postmaster} has started; found without a look at every process of the machine, as {@link #all} takes. */
+    /** The children of {@code postmaster}. Unlike {@link #all}, this does not scan every process of the machine. */
     public List<Processes.Stat> childrenOf(long postmaster) {
         try {
             return children(postmaster)
@@ -48,7 +48,7 @@ public final class ServerProcesses {
         }
     }
 
-    /** The one that applies WAL, of a standby or of a server that recovers from a crash. */
+    /** The startup process, which replays WAL on a standby or after a crash. */
     public Optional<Long> recovery(long postmaster) {
         return childrenOf(postmaster).stream()
                 .map(Processes.Stat::pid)
@@ -57,8 +57,9 @@ public final class ServerProcesses {
     }
 
     /**
-     * One that comes up after the password was taken away reaches nobody; one that was there before is ended. The kernel's list of children is
-     * quickly read, but may lack one while another ends, so all processes are looked at before it counts.
+     * Terminates WAL receivers, and returns whether there was none. One that starts after the password file was emptied
+     * cannot log in. The kernel's list of children is fast, but may omit one while another exits, so all processes are
+     * scanned to confirm.
      */
     public boolean haveNoReceiver(long postmaster) {
         return endReceivers(childrenOf(postmaster)) && endReceivers(all());
@@ -79,8 +80,8 @@ public final class ServerProcesses {
     }
 
     /**
-     * Whether the postmaster of that number has its shared memory and its sockets. Before that it may still end because somebody else has
-     * its port; PostgreSQL adds its status to postmaster.pid, as the eighth line, right after.
+     * Whether that postmaster has its shared memory and its sockets. Before that it may still exit because its port is
+     * in use. PostgreSQL then writes its status as the eighth line of postmaster.pid.
      */
     boolean hasSettled(long postmaster) {
         return lockFile()
@@ -118,8 +119,8 @@ public final class ServerProcesses {
     }
 
     /**
-     * Kills all of them, stopped ones too, until none is left; whether that was so in time. One that is ending has no directory any more
-     * a moment before it has ended, and is not found; the caller knows its postmaster.
+     * Kills all processes, including stopped ones, and returns whether none was left in time. An exiting process loses
+     * its working directory just before it is gone and is then not found, so the caller also waits for its postmaster.
      */
     public boolean killAll(Duration patience) {
         return waiting.until(waiting.deadline(patience), BETWEEN_LOOKS, () -> {

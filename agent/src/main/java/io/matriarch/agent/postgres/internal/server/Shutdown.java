@@ -12,20 +12,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops a server: fast, then immediately, then by force.
+ * Stops a server: by a fast shutdown, then an immediate one, then SIGKILL.
  *
- * <p>A fast shutdown writes its checkpoint and then waits, without a bound, until every standby has taken all WAL. A standby
- * that is stuck would hold it up for ever. So once the checkpoint is on the disk and some standby has taken everything, the
- * others get {@link #LAGGARD_GRACE}; their WAL senders are then ended with SIGTERM, which spoils nothing: the shutdown stays a
- * clean one, and the laggard takes the rest from the next leader.
+ * <p>A fast shutdown writes its checkpoint and then waits without a limit until every standby has received all WAL. So
+ * once the checkpoint is on disk and one standby has everything, the others get {@link #LAGGARD_GRACE}. Their WAL
+ * senders then get SIGTERM: the shutdown stays clean, and they fetch the rest from the next primary.
  *
- * <p>When the checkpoint is on the disk, and nobody is left who writes, sends or archives anything, only the postmaster has to clear its
- * memory away. On a busy machine that takes half a second, in which nobody leads, so it is killed where a successor waits. Elsewhere
- * it gets a moment to exit, which is when pg_stat_statements is saved.
+ * <p>When the checkpoint is on disk and no process writes, sends or archives any more, the postmaster only has to free
+ * its memory. That takes half a second on a busy machine, during which there is no primary, so it is killed if a
+ * successor waits. Otherwise it gets a moment to exit, which saves pg_stat_statements.
  *
- * <p>It also waits until all WAL is archived, or the archive has failed three times, each time for as long as it likes: minutes,
- * when a store does not answer. That gets {@link #ARCHIVE_GRACE} once nothing else is left to do. The next leader archives the rest;
- * in a major upgrade {@link io.matriarch.agent.postgres.internal.upgrade.UpgradeWalArchiving} does.
+ * <p>A fast shutdown also waits until all WAL is archived or archiving has failed three times, which takes minutes if
+ * the repository is unreachable. The archiver gets {@link #ARCHIVE_GRACE} once nothing else is left. The next primary
+ * archives the rest; in a major upgrade {@code UpgradeWalArchiving} does.
  */
 public final class Shutdown {
 
@@ -65,7 +64,7 @@ public final class Shutdown {
         }
         var deadline = waiting.deadline(patience);
         var sendersBefore = senders().size();
-        // Somebody may have had it stand still, and be gone.
+        // The postmaster may have been left stopped (SIGSTOP).
         postmaster.signal(Signal.CONT);
         postmaster.signal(Signal.INT);
         var someFinishedAt = waiting.deadline(Duration.ofDays(1));
@@ -123,7 +122,7 @@ public final class Shutdown {
         return postmaster.kill();
     }
 
-    /** The kernel's list of children may lack one while another ends, so all processes are looked at before it counts. */
+    /** The kernel's list of children may omit one while another exits, so all processes are scanned to confirm. */
     private boolean isOver() {
         return cleanOnDisk.getAsBoolean() && doNothing(children()) && doNothing(processes.all());
     }

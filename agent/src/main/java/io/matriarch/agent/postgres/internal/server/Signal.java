@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What PostgreSQL's processes are told by signals, with the numbers of Linux on x86 and ARM. Java itself can send two of them, and a
- * program for each of the others takes longer than a reload.
+ * The signals that PostgreSQL's processes are sent, with the numbers of Linux on x86 and ARM. Java can send only two of
+ * them, and starting {@code kill} takes longer than a reload.
  */
 public enum Signal {
     /** Read the configuration again. */
@@ -20,11 +20,11 @@ public enum Signal {
     QUIT(3),
     /** Look for the promote file. */
     USR1(10),
-    /** End what is under way, and then yourself. */
+    /** Abort the current work and exit. */
     TERM(15),
     /** Go on after {@link #STOP}. */
     CONT(18),
-    /** Stand still, without being asked. */
+    /** Suspend the process; it cannot ignore this. */
     STOP(19);
 
     private static final Logger LOG = LoggerFactory.getLogger(Signal.class);

@@ -36,16 +36,16 @@ import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to a server, opened when it is needed, kept while it works. Every question is bounded by a patience, also when
- * the server is stopped (SIGSTOP) and only its kernel still answers.
+ * One connection to a server, opened on demand and kept while it works. Every query has a timeout, which also holds
+ * when the server is stopped (SIGSTOP) and only its kernel answers.
  */
 public final class Sql implements AutoCloseable {
 
     private static final Duration LEAST = Duration.ofMillis(1);
-    /** An attempt that nobody waits for any more ends by itself after this, in seconds. */
+    /** An abandoned connection attempt ends by itself after this time. */
     private static final int CONNECT_LIMIT_SECONDS = 5;
 
-    /** The class of SQLSTATEs. */
+    /** The SQLSTATE class of failed authorizations. */
     private static final String NOT_AUTHORIZED = "28";
 
     /** SQLSTATEs of a login to a database that does not exist, or does not allow connections. */
@@ -55,7 +55,7 @@ public final class Sql implements AutoCloseable {
 
     private static final String TEMPLATE = "template1";
 
-    /** From which all others are made. */
+    /** The database in which the agent creates all others. */
     public static final DatabaseName MAINTENANCE = new DatabaseName("postgres");
 
     private final Supplier<Target> target;
@@ -64,7 +64,7 @@ public final class Sql implements AutoCloseable {
     private @Nullable Connection connection;
     private @Nullable CompletableFuture<Connection> attempt;
 
-    /** Such a connection is closed after each question: it would block CREATE DATABASE, or DROP DATABASE of a user's. */
+    /** Such a connection is closed after each query: it would block CREATE DATABASE, or a user's DROP DATABASE. */
     private volatile boolean inFallback;
 
     public Sql(Supplier<Target> target, Ticker ticker) {
@@ -73,12 +73,13 @@ public final class Sql implements AutoCloseable {
     }
 
     /**
-     * To whom to connect, and as whom.
+     * The server to connect to, and the role.
      *
-     * @param from the local end, when it matters
+     * @param from the local address to bind, if it matters
      * @param options settings of the session, as for {@code postgres -c}
      * @param replication whether it takes the commands of the replication protocol beside SQL
-     * @param socket tried first, with peer authentication; TCP with the password is for when it is missing or refuses the login, and needs {@code from}
+     * @param socket tried first, with peer authentication; TCP with the password is for when it is missing or refuses
+     *     the login, and needs {@code from}
      * @param fallbacks the databases to try if that one is missing or closed
      */
     @Withers
@@ -96,7 +97,7 @@ public final class Sql implements AutoCloseable {
             List<String> fallbacks)
             implements SqlTargetBuilder.With {
 
-        /** The agent's own way to its server. */
+        /** The agent's session on its own server. */
         public static Target superuser(Home home, ServerSettings settings) {
             var fallbacks = new ArrayList<>(List.of(TEMPLATE));
             settings.cluster()
@@ -190,21 +191,21 @@ public final class Sql implements AutoCloseable {
         }
     }
 
-    /** What comes of a question. */
+    /** The result of a query. */
     public sealed interface Answer<T> {
         record Value<T>(T value) implements Answer<T> {}
 
         /**
-         * The server said no.
+         * The server returned an error.
          *
          * @param state SQLSTATE, five characters
          */
         record Rejected<T>(String state, String why) implements Answer<T> {}
 
-        /** Nobody listens there, or the connection broke. */
+        /** Nothing listens at the address, or the connection broke. */
         record Unreachable<T>(String why) implements Answer<T> {}
 
-        /** No answer within the patience: nothing is known. */
+        /** No answer within the timeout, so the outcome is unknown. */
         record TimedOut<T>() implements Answer<T> {}
 
         /** The value; empty when there is none, for whatever reason. */
@@ -223,7 +224,7 @@ public final class Sql implements AutoCloseable {
         }
     }
 
-    /** Something to ask on a connection. */
+    /** Work on a connection. */
     @FunctionalInterface
     public interface Question<T> {
         T on(Connection connection) throws SQLException;
@@ -289,7 +290,10 @@ public final class Sql implements AutoCloseable {
         }
     }
 
-    /** The connection; a slow attempt goes on after this call has given up, and the next one takes its result. */
+    /**
+     * Returns the connection. A slow attempt continues after this call has timed out, and the next call takes its
+     * result.
+     */
     private Connection opened(Deadline deadline) throws SQLException, TimeoutException, InterruptedException {
         var kept = connection;
         if (kept != null && !kept.isClosed()) {
@@ -455,13 +459,13 @@ public final class Sql implements AutoCloseable {
                 : message.lines().findFirst().orElse("");
     }
 
-    /** Has the first question of a new session fail, without the login that would wait for a lock. */
+    /** Makes the first query of a new session fail, without a login that would wait for a lock. */
     public Sql blocked(String why) {
         attempt = CompletableFuture.failedFuture(new SQLException(why, LOCK_NOT_AVAILABLE));
         return this;
     }
 
-    /** Another server is about to be started: the connection to the last one is of no use. */
+    /** Waits for a running query and closes the connection, as before another server is started. */
     public void hangUp() {
         lock.lock();
         try {
@@ -471,7 +475,7 @@ public final class Sql implements AutoCloseable {
         }
     }
 
-    /** Closes the connection; the next question opens another. */
+    /** Closes the connection at once. The next query opens another. */
     public void forget() {
         var kept = connection;
         connection = null;

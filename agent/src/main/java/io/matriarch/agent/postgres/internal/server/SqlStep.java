@@ -14,10 +14,10 @@ import java.util.function.Consumer;
  */
 public record SqlStep(String object, String statement) {
 
-    /** What PostgreSQL says of an extension whose files are not there. */
+    /** The SQLSTATEs for an extension whose files are missing. */
     private static final List<String> NOT_INSTALLED = List.of("0A000", "58P01");
 
-    /** The first of them by its name. */
+    /** The condition name of the first of them. */
     private static final String TOO_OLD = "feature_not_supported";
 
     /** A statement that fails, so that the report says why something is not as declared. */
@@ -25,7 +25,7 @@ public record SqlStep(String object, String statement) {
         return refusal(object, "raise_exception", why);
     }
 
-    /** The same of something that PostgreSQL has from a major version on. */
+    /** The same for a feature that needs at least that major version. */
     public static SqlStep refusal(String object, String what, int since) {
         return refusal(object, TOO_OLD, "%s requires PostgreSQL %d or later".formatted(what, since));
     }
@@ -35,7 +35,7 @@ public record SqlStep(String object, String statement) {
         return new SqlStep(object, "DO " + Quoting.literal(body));
     }
 
-    /** Executes all; what fails does not keep the rest from being done. Returns what failed. */
+    /** Executes all steps, also after a failure, and returns the failures. */
     public static List<Shortfall> execute(Connection connection, List<SqlStep> steps) throws SQLException {
         return execute(connection, steps, _ -> {});
     }
@@ -67,13 +67,13 @@ public record SqlStep(String object, String statement) {
         return statement.startsWith("CREATE EXTENSION");
     }
 
-    /** The same codes stand for other refusals elsewhere, which no installation would mend. */
+    /** For other statements the same codes mean errors that no installation would fix. */
     private boolean wantsSoftware(SQLException refusal) {
         return (createsExtension() || statement.contains(TOO_OLD))
                 && NOT_INSTALLED.contains(String.valueOf(refusal.getSQLState()));
     }
 
-    /** The statement up to its first value, which may be a password, or up to where SQL begins that somebody else wrote. */
+    /** The statement up to its first value, which may be a password, or up to the start of a user's SQL. */
     public String withoutValues() {
         var shown = statement.split("( E)?'|\n", 2)[0].strip();
         return shown.equals(statement) ? shown : shown + " ...";

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which standbys hold consumers for too long. In async mode that takes as long as a lease lasts, so that a primary that is cut off is fenced
- * before its consumers go on.
+ * Finds the standbys that delay logical consumers for too long. In async mode the limit is the lease's TTL, so that an
+ * isolated primary is fenced before its consumers go on.
  *
  * @param behindSince for each member that does not keep up, since when, in nanoseconds
  * @param lastEnd the end of the primary's WAL at the poll before

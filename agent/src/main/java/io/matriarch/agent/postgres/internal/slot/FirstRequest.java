@@ -22,7 +22,10 @@ record FirstRequest(Lsn confirmed, long sent, boolean wasFlagged, Optional<Insta
     /** Some consumers add a little to their position. No commit record fits into this. */
     private static final long SLACK_BYTES = 39;
 
-    /** No consumer connects, stores a change and connects again within this. A subscription retries after 200 ms at the soonest. */
+    /**
+     * No consumer connects, stores a change and connects again within this time. A subscription retries after 200 ms at
+     * the soonest.
+     */
     private static final Duration NO_ROOM_FOR_A_SESSION = Duration.ofMillis(200);
 
     /** The same where no transaction has been decoded at all. */

@@ -16,19 +16,19 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Which physical replication slots a server has: one for every other member that streams. Those of a primary keep WAL from the first; those of a
- * standby, which may be the next leader at any moment, keep none until somebody streams by them. Where members stream from others than the
- * leader, {@link WalKeeping} says who keeps it.
+ * Plans a server's physical replication slots: one for every other member that streams. A primary's slots retain WAL
+ * from the start. A standby has them in case it is promoted, and they retain no WAL until they are used. With cascading
+ * replication, {@link WalKeeping} says which server retains WAL.
  */
 public final class SlotConvergence {
 
     private SlotConvergence() {}
 
     /**
-     * A slot as it is.
+     * An existing slot.
      *
-     * @param reserves whether it keeps WAL
-     * @param lost whether it can be streamed from no more, because it fell behind {@code max_slot_wal_keep_size}
+     * @param reserves whether it retains WAL
+     * @param lost whether it was invalidated, because it fell behind {@code max_slot_wal_keep_size}
      */
     public record Slot(String name, boolean active, boolean reserves, boolean lost) {}
 
@@ -62,7 +62,8 @@ public final class SlotConvergence {
     }
 
     /**
-     * The steps from what is to what shall be. Only the slots of members, and those in {@code recorded}, are ever dropped.
+     * The statements that turn the existing slots into the wanted ones. Only the slots of members, and those in {@code
+     * recorded}, are ever dropped.
      *
      * @param recorded the slots of {@link MemberSlots earlier members}
      * @param promoted whether the {@link PromotionSlot} is there
@@ -75,7 +76,7 @@ public final class SlotConvergence {
             List<Slot> present,
             boolean primary,
             boolean promoted) {
-        // Whether it is to keep WAL, by name.
+        // By slot name, whether it has to retain WAL.
         var wanted = new LinkedHashMap<String, Boolean>();
         members.stream()
                 .filter(member ->

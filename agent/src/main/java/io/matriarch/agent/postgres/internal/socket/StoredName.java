@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * PostgreSQL compares a database's name in a login byte by byte, and the JDBC driver sends only UTF-8. So the driver is given a placeholder of
- * the same length, and this {@code socketFactory} puts the stored bytes in its place.
+ * PostgreSQL compares a database's name in a login byte by byte, and the JDBC driver sends only UTF-8. So the driver is
+ * given a placeholder of the same length, and the socket puts the stored bytes in its place.
  */
 public final class StoredName {
 

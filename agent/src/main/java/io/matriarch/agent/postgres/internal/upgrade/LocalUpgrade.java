@@ -44,7 +44,7 @@ public final class LocalUpgrade implements UpgradeSteps {
     private static final String NO_MANIFEST =
             "pg_upgrade was run by a release of Matriarch that did not check the linked files for writes";
 
-    /** Told after another data directory may have taken the place of the one before. */
+    /** Called after the data directory may have been replaced. */
     @FunctionalInterface
     public interface Replacement {
         void happened() throws IOException;

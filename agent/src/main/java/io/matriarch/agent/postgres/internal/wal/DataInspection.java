@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what lies in a data directory; starts nothing and changes nothing. */
+/** Reads the state of a data directory. It starts nothing and changes nothing. */
 public final class DataInspection {
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -39,7 +39,6 @@ public final class DataInspection {
         this.programs = programs;
     }
 
-    /** Of an instance. */
     public static DataInspection of(Home home, OsAccount account) {
         var commands = new ProgramRunner(account, home.directory());
         return new DataInspection(
@@ -49,7 +48,7 @@ public final class DataInspection {
                 version -> Programs.find(home.binDirectories(), version));
     }
 
-    /** pg_control as it was at a time of modification. */
+    /** pg_control with its modification time. */
     private record Known(FileTime modified, ControlFile control) {}
 
     public DataDirectory look() {
@@ -79,12 +78,12 @@ public final class DataInspection {
         }
     }
 
-    /** Whose data lie there; empty when there are none, or none that can be used. */
+    /** The system identifier; empty without a usable data directory. */
     public Optional<SystemIdentifier> system() {
         return look() instanceof DataDirectory.Present present ? Optional.of(present.system()) : Optional.empty();
     }
 
-    /** The major version that made it; empty when there is no data directory. */
+    /** The major version in PG_VERSION; empty without a data directory. */
     public Optional<Integer> version() {
         try {
             return Optional.of(Integer.parseInt(
@@ -94,7 +93,7 @@ public final class DataInspection {
         }
     }
 
-    /** pg_control; a program that has to be asked for it is asked again only when it has changed. */
+    /** Reads pg_control. If that needs pg_controldata, it is run again only after the file has changed. */
     public ControlFile control() throws IOException {
         var file = data.resolve("global").resolve("pg_control");
         var direct = ControlBytes.read(file);

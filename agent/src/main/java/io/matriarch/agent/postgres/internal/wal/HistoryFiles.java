@@ -17,7 +17,7 @@ import java.util.TreeMap;
  */
 public record HistoryFiles(Path data, ServerFiles files) {
 
-    /** Writes those that are missing on the way to a leader's timeline, as a WAL receiver would fetch them. */
+    /** Writes the missing history files up to an upstream's timeline, as a WAL receiver would fetch them. */
     public void learn(TimelineHistory leader) throws IOException {
         for (var number = 2; number <= leader.current().value(); number++) {
             var timeline = new Timeline(number);

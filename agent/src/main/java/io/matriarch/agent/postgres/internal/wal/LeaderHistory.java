@@ -33,8 +33,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Asks a leader for its past, by the replication protocol: that knows the timeline of a promotion at once, where pg_control only
- * follows with the next checkpoint. One connection answers all questions, for who asks may be what the first write waits for.
+ * A replication session with an upstream, for its timeline history, slots and WAL. The replication protocol shows the
+ * timeline of a promotion at once, whereas pg_control shows it only after the next checkpoint. All queries share one
+ * connection, because the first commit after a failover may wait for this standby.
  *
  * @see <a href="https://www.postgresql.org/docs/15/protocol-replication.html">Streaming replication protocol</a>
  */
@@ -71,7 +72,7 @@ public final class LeaderHistory implements AutoCloseable {
         sql = new Sql(target, ticker);
     }
 
-    /** The first question of a comparison or a clone, so it also finds the password that this server accepts. */
+    /** The first query of a comparison or a clone, so it also finds the password that the upstream accepts. */
     public Sql.Answer<Fitness.Past> past() {
         return login.ask(settings, () -> sql.ask(ANSWER, LeaderHistory::past));
     }
@@ -99,18 +100,18 @@ public final class LeaderHistory implements AutoCloseable {
     }
 
     /**
-     * What a leader still has for a standby.
+     * What an upstream still retains for a standby.
      *
-     * @param segment whether it has the WAL segment that was asked for, or has yet to write it. An older one may be left where it waits to
-     *     be archived
-     * @param slotLost whether the standby's slot keeps nothing any more, for it fell too far behind or was dropped
+     * @param segment whether it has the requested WAL segment, or has yet to write it. An older one may remain while it
+     *     waits to be archived
+     * @param slotLost whether the standby's slot retains nothing, because it was invalidated or dropped
      */
     public record Kept(boolean segment, boolean slotLost) {}
 
     /**
-     * Makes the leader keep WAL for a standby from now on. A slot that does so already stays; one that fell too far behind does not, and
-     * newer servers let nobody stream by it. One that is a standby itself keeps WAL only once somebody streams by the slot: it would do so
-     * for ever if nobody came.
+     * Makes the upstream retain WAL for a standby. A slot that already does so stays. An invalidated one is recreated,
+     * because newer servers refuse to stream from it. On an upstream that is a standby itself the slot retains WAL only
+     * once it is used, or it might do so for ever.
      *
      * @param slot its name
      */
@@ -146,7 +147,7 @@ public final class LeaderHistory implements AutoCloseable {
         }
     }
 
-    /** Whether that slot keeps WAL, or somebody streams by it and it will; empty when there is none. */
+    /** Whether that slot retains WAL or is in use; empty if it does not exist. */
     private static Optional<Boolean> keepsWal(Connection connection, String slot) throws SQLException {
         try (var statement = connection.prepareStatement("""
                 SELECT active OR coalesce(wal_status NOT IN ('unreserved', 'lost'), false)
@@ -190,9 +191,10 @@ public final class LeaderHistory implements AutoCloseable {
     }
 
     /**
-     * The bytes that the leader has where {@code ours} are; none when it has no such file any more.
+     * The upstream's bytes at the position of {@code ours}; none if it has removed that file.
      *
-     * @param timeline the leader's; the file of it begins with a copy of what came before a promotion within it
+     * @param timeline the upstream's; the first segment of a timeline begins with a copy of the WAL before the
+     *     promotion
      */
     public Sql.Answer<ByteBuffer> sameStretch(WalPiece ours, Timeline timeline) {
         return sql.ask(ANSWER, connection -> {
@@ -286,7 +288,7 @@ public final class LeaderHistory implements AutoCloseable {
                 .orElse(List.of());
     }
 
-    /** A part of a file in its pg_wal; empty when the file is gone or the leader does not answer. */
+    /** A part of a file in its pg_wal; empty if the file is gone or the upstream does not answer. */
     public Optional<byte[]> read(String walFile, long offset, int bytes) {
         return read(walFile, offset, bytes, READ);
     }

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How far the WAL of this server goes, running or not. */
+/** Determines the end of the local server's WAL, whether it runs or not. */
 public final class OwnWal {
 
     private static final Logger LOG = LoggerFactory.getLogger(OwnWal.class);
     private static final Duration LONGEST_SCAN = Duration.ofMinutes(1);
 
-    /** A scan advances all the time and comes to an end; a comparison with a leader holds nothing else up. */
+    /** A scan always makes progress and ends, and a comparison with an upstream delays no other task. */
     private static final Duration WHOLE_SCAN = Duration.ofDays(1);
 
     /** Long enough for the steps before one rewind to share a reading. */
@@ -62,7 +62,7 @@ public final class OwnWal {
         this.waiting = waiting;
     }
 
-    /** Reads some WAL, so that it does not happen for the first time when somebody waits for it. */
+    /** Reads some WAL to warm up the JVM, so that a failover does not run this code for the first time. */
     public void rehearse() {
         try {
             files.end(inspection.control(), Lsn.ZERO, waiting.deadline(REHEARSAL));
@@ -71,7 +71,7 @@ public final class OwnWal {
         }
     }
 
-    /** Remembers a position, so that the end is found from there. */
+    /** Remembers the reported position, from which a search for the end of WAL starts. */
     public void saw(PostgresReport report) {
         if (settled.known().isPresent() && !isStopped()) {
             // PostgreSQL was started without the agent.
@@ -110,8 +110,8 @@ public final class OwnWal {
     }
 
     /**
-     * With the position that a running standby has and does not know itself, since it has not streamed since it started: how far the WAL on
-     * its disk goes. Empty when that is not found in time, or the end of its WAL is lost.
+     * Adds the end of the WAL on disk to the report of a standby that has not streamed since its start, and so does not
+     * know it. The position is absent if it is not found in time, or the end of the WAL is lost.
      */
     public PostgresReport complete(PostgresReport report, Duration patience) {
         if ((report.position().isPresent() && !isBehindMark(report))
@@ -142,12 +142,15 @@ public final class OwnWal {
         }
     }
 
-    /** WAL is going to be written; to be told again when the server runs, for until then somebody may look. */
+    /**
+     * Forgets the cached end. Call it before a start and again afterwards, because another thread may look for the end
+     * in between.
+     */
     public void grows() {
         settled.grow();
     }
 
-    /** Other WAL is there now. */
+    /** Called when the WAL has been replaced. */
     public void wasReplaced() throws IOException {
         settled.grow();
         lastSeen = Lsn.ZERO;
@@ -274,7 +277,8 @@ public final class OwnWal {
     }
 
     /**
-     * What we have, in whole records: what a standby received may end within one, and that part counts for nothing.
+     * The local timeline history up to the last complete record. What a standby has received may end inside a record,
+     * and that part is ignored.
      *
      * @param running what the server reports
      */
@@ -284,7 +288,10 @@ public final class OwnWal {
         return wholeRecords(control, running).map(end -> new Fitness.Past(control.system(), history, end));
     }
 
-    /** The past up to the minimum recovery point, which a standby has to reach before it accepts connections. */
+    /**
+     * The timeline history up to the minimum recovery point, which a standby has to reach before it accepts
+     * connections.
+     */
     public Optional<Fitness.Past> pastToConsistency() throws IOException {
         var control = inspection.control();
         var history = history();

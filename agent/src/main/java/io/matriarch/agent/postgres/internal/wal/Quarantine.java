@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the WAL that a rewind throws away: transactions that only the old leader had. */
+/** Keeps the WAL that a rewind discards, with the transactions that only the old primary had. */
 public final class Quarantine {
 
     private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
@@ -50,7 +50,8 @@ public final class Quarantine {
     }
 
     /**
-     * Copies the WAL from {@code fork} on, and the history of {@code timeline}; refuses when the disk has no room for it.
+     * Copies the WAL from {@code fork} on, and the history file of {@code timeline}. It fails if the disk has too
+     * little free space.
      *
      * @param end of the WAL, if it was read without damage: then preallocated segments are left out
      */

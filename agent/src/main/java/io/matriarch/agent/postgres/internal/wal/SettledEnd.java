@@ -4,8 +4,8 @@ import io.matriarch.protocol.id.Lsn;
 import java.util.Optional;
 
 /**
- * Where the WAL of a server ends that does not run. What was found out while the server was being started is forgotten, whenever it is told:
- * by then there may be more. For any thread.
+ * Caches the end of a stopped server's WAL. A result is ignored if the server was started while it was computed,
+ * because there may be more WAL by then. For any thread.
  */
 final class SettledEnd {
 
@@ -16,15 +16,15 @@ final class SettledEnd {
         return end;
     }
 
-    /** Has to be asked before the end is looked for. */
+    /** Read this before searching for the end. */
     synchronized long growths() {
         return growths;
     }
 
     /**
-     * It ends there.
+     * Caches the end that was found.
      *
-     * @param before the growths before that was looked for
+     * @param before the value of {@link #growths} before the search
      */
     synchronized void settle(Optional<Lsn> found, long before) {
         if (before == growths) {
@@ -32,7 +32,7 @@ final class SettledEnd {
         }
     }
 
-    /** WAL is written, or other WAL is there now. */
+    /** Called when WAL may be written, or has been replaced. */
     synchronized void grow() {
         growths++;
         end = Optional.empty();

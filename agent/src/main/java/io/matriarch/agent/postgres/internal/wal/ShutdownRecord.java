@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The record that ends the WAL of a primary that was shut down, which pg_control names. So the end is known without reading the WAL: at a
- * switchover everybody waits for it.
+ * The shutdown checkpoint that ends a stopped primary's WAL. pg_control names it, so the end is known without a scan,
+ * for which a switchover would wait.
  *
  * @see <a href="https://www.postgresql.org/docs/15/wal-internals.html">WAL internals</a>
  */

@@ -9,12 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 
 /**
- * WAL that ends inside a record, at whose start the leader has begun its next timeline. Recovery would ask to stream from the end of the
- * torn part, and an idle leader never gets that far.
+ * WAL that ends inside a record, at whose start the new primary has begun its timeline. Recovery would ask to stream
+ * from the end of the torn part, and an idle primary never gets that far.
  */
 public record TornRecord(HistoryFiles histories, OwnWal wal) {
 
-    /** Does what the leader's promotion did: the new timeline gets a copy of the last segment, up to that record. No file is changed. */
+    /**
+     * Does what the primary's promotion did: the new timeline gets a copy of the last segment, up to that record. No
+     * existing file is changed.
+     */
     public void passOver(WalSurvey survey, Timeline own, TimelineHistory leader) throws IOException {
         var end = survey.run().end();
         var fork = Timelines.forks(leader).stream()

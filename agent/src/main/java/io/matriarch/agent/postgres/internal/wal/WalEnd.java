@@ -16,7 +16,7 @@ public final class WalEnd {
 
     private WalEnd() {}
 
-    /** Of the page that begins at {@code position}; the first of a file has a longer one. */
+    /** The header size of the page at {@code position}. The first page of a segment has a longer header. */
     static int headerBytes(long position, long segmentBytes) {
         return position % segmentBytes == 0 ? LONG_HEADER_BYTES : SHORT_HEADER_BYTES;
     }

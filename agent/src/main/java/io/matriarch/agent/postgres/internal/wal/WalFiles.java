@@ -20,17 +20,17 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** The files in which the WAL of a data directory lies, and where it ends. */
+/** Reads the WAL files of a data directory, and finds the end of WAL. */
 public final class WalFiles {
 
-    /** How far before a position that was the end some time ago reading begins, so that a whole record lies before it. */
+    /** Reading begins this far before a known position, so that it covers at least one complete record. */
     private static final long RUN_UP_BYTES = 256 * 1024;
 
     private static final Pattern LABEL_START = Pattern.compile("START WAL LOCATION: ([0-9A-F]+/[0-9A-F]+)");
 
     private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
 
-    /** Of files in pg_wal, and of timelines by which pg_control could lag. */
+    /** A limit both for the files listed in pg_wal and for the timelines by which pg_control could lag. */
     private static final int MANY = 1_000;
 
     private final Path data;
@@ -42,7 +42,8 @@ public final class WalFiles {
     /**
      * The end of the last whole record; empty when it cannot be told, or not in time.
      *
-     * @param seen a position that the WAL had reached some time ago, 0/0 when none is known; the nearer the quicker
+     * @param seen a position that the WAL is known to have reached, or 0/0; the closer to the end, the faster the
+     *     search
      */
     public Optional<Lsn> end(ControlFile control, Lsn seen, Deadline deadline) {
         try {
@@ -53,7 +54,7 @@ public final class WalFiles {
             if (end.isEmpty() && !start.equals(safe)) {
                 end = endAfter(safe, history.current(), control, deadline);
             }
-            // Nothing whole behind the switch: the timeline has begun, and that is all.
+            // No complete record follows the switch point, so the WAL ends where the timeline begins.
             return end.isPresent() || !safe.equals(history.begin()) || deadline.hasPassed()
                     ? end
                     : Optional.of(history.begin());
@@ -130,7 +131,7 @@ public final class WalFiles {
         }
     }
 
-    /** The past of a data directory. Without a file that tells it there are no ancestors: PostgreSQL takes it so, too. */
+    /** The timeline history of a data directory. Without a history file there are no ancestors, as in PostgreSQL. */
     static TimelineHistory historyOnDisk(Path data, Timeline byControl) throws IOException {
         var newest = newestOnDisk(data, byControl);
         var file = historyOf(data, newest);
@@ -142,8 +143,9 @@ public final class WalFiles {
     }
 
     /**
-     * The timeline on which the WAL of a data directory ends. pg_control may lag behind a promotion, and behind what a standby has
-     * received; the files of WAL do not. Of a timeline that has no history there may be a file all the same: its promotion was cut short.
+     * The timeline on which the WAL of a data directory ends. pg_control may lag behind a promotion, and behind what a
+     * standby has received; the WAL files do not. A segment whose timeline has no history file is ignored: its
+     * promotion was interrupted.
      */
     static Timeline newestOnDisk(Path data, Timeline byControl) throws IOException {
         var timelines = new TreeSet<String>();

@@ -91,7 +91,7 @@ public final class WalMark {
         });
     }
 
-    /** The data directory has other WAL now, on purpose. */
+    /** Called when the data directory's WAL was replaced on purpose. */
     synchronized void forget() throws IOException {
         entry = Optional.empty();
         if (Files.deleteIfExists(file)) {

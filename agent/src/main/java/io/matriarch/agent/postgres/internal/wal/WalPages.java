@@ -34,7 +34,7 @@ public final class WalPages implements AutoCloseable {
     private static final int ALL_FLAGS = 0x000F;
     private static final int LONG_HEADER = 0x0002;
     private static final int BEGINS_CONTINUED = 0x0001;
-    /** What the page before began was given up: a crash had come between. */
+    /** XLP_FIRST_IS_OVERWRITE_CONTRECORD: a crash aborted the record that the previous page began. */
     private static final int BEGINS_ANEW = 0x0008;
 
     private final Path directory;
@@ -97,7 +97,7 @@ public final class WalPages implements AutoCloseable {
         return segmentBytes;
     }
 
-    /** The page in which {@code position} lies; empty when there is none, for example what is left of a file that is used again. */
+    /** The page that contains {@code position}; empty if there is none, as in the stale part of a recycled segment. */
     Optional<Page> at(long position) throws IOException {
         var start = position / WalEnd.PAGE_BYTES * WalEnd.PAGE_BYTES;
         if (last.filter(page -> page.position() == start).isEmpty()) {

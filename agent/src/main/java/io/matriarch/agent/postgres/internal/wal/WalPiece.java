@@ -10,8 +10,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The last bytes of WAL before a position. What a standby streams, a rewind copies or a clone takes along is its leader's WAL byte
- * for byte; two servers that write WAL of their own differ within a few records, since these hold times.
+ * The last bytes of WAL before a position. A standby's WAL equals its upstream's byte for byte, whether it was
+ * streamed, rewound or cloned. Two servers that write their own WAL differ within a few records, because these contain
+ * timestamps.
  *
  * @param file its name below {@code pg_wal}
  * @param offset in the file
@@ -49,7 +50,7 @@ public record WalPiece(String file, long offset, ByteBuffer bytes) {
         return Optional.empty();
     }
 
-    /** The name of the file that holds the same stretch of WAL on another timeline. */
+    /** The name of the same segment on another timeline. */
     String fileOn(Timeline timeline) {
         return "%08X".formatted(timeline.value()) + file.substring(Quarantine.TIMELINE_DIGITS);
     }

@@ -11,10 +11,11 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads WAL record by record as PostgreSQL's recovery does, up to where that would end. Of the records only what tells whether they are whole
- * is looked at: length, the one before, and checksum.
+ * Reads WAL record by record, up to where PostgreSQL's recovery would end. It checks only each record's length, its
+ * link to the previous one, and its checksum.
  *
- * @see <a href="https://github.com/postgres/postgres/blob/REL_15_STABLE/src/include/access/xlogrecord.h">xlogrecord.h</a>
+ * @see <a
+ *     href="https://github.com/postgres/postgres/blob/REL_15_STABLE/src/include/access/xlogrecord.h">xlogrecord.h</a>
  */
 public final class WalRecords {
 
@@ -28,7 +29,7 @@ public final class WalRecords {
     /** XLOG_SWITCH of the manager XLOG: what is left of its file is empty. */
     private static final int SWITCH = 0x40;
 
-    /** Looking at a clock takes longer than reading a record. */
+    /** Reading the clock takes longer than reading a record. */
     private static final int RECORDS_BETWEEN_LOOKS = 1_024;
 
     /** How much of a record's body a visitor gets. */
@@ -59,7 +60,7 @@ public final class WalRecords {
     private sealed interface Found {
         record Whole(long end, int checksum) implements Found {}
 
-        /** It was given up, and the next record is on that page. */
+        /** The record was aborted, and the next one is on that page. */
         record GivenUp(long page) implements Found {}
 
         record Nothing() implements Found {}

@@ -40,7 +40,7 @@ public record WalSurvey(
         return Optional.of(run.end()).filter(end -> !(labeled ? start : control.checkpoint()).isAtLeast(end));
     }
 
-    /** What is wrong with it, for people. */
+    /** Describes the damage, for an operator. */
     public Optional<String> damage() {
         return isKnownFormat ? whyUnreadable() : Optional.empty();
     }
