@@ -46,7 +46,8 @@ public final class AdoptedServer implements AutoCloseable {
     }
 
     /**
-     * Everything that can be done while the other tool still runs. A primary gets the slots and the role that its standbys are going to use.
+     * Does everything that is possible while the other tool still runs. A primary gets the slots and the role that its
+     * standbys are going to use.
      *
      * @throws IOException also if the server is not in the expected role
      */
@@ -81,7 +82,7 @@ public final class AdoptedServer implements AutoCloseable {
         return server.adopt();
     }
 
-    /** Takes over the files alone, of a server that may be stopped or in any role. */
+    /** Takes over only the files. The server may be stopped, or in any role. */
     public void takeFiles() throws IOException {
         server.certify();
         keepForClones();

@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public record DataLocation(Home home, Optional<String> problem) {
 
-    /** The data directory of the instance whose own directory that is. */
+    /** The data directory of the instance with that directory. */
     public static Path of(Path instance) {
         try {
             return Files.readSymbolicLink(instance.resolve(Mounts.LINK));

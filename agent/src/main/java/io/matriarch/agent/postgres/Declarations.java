@@ -118,7 +118,7 @@ final class Declarations {
             server.installation.beginDelay(server.settings);
             if (server.installation.isStandby()
                     && !server.installation.waitsFor().equals(Configuration.NOBODY)) {
-                // Now, so that no promotion has to wait for it.
+                // Requested early, so that no promotion has to wait for it.
                 server.installation.checkpointer().request(server::newConnection);
             }
         } catch (IOException e) {

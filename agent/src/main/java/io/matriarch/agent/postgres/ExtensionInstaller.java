@@ -51,7 +51,7 @@ public final class ExtensionInstaller implements ExtensionSupply, AutoCloseable 
         return new ExtensionInstaller(Apt.of(workingDirectory), trouble);
     }
 
-    /** From now on {@code arrived} runs after each installation. */
+    /** From now on the callback runs after each installation. */
     public void begin(Runnable arrived) {
         this.arrived = arrived;
     }

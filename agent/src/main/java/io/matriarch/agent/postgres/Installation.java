@@ -116,14 +116,14 @@ final class Installation {
                 SitePair.isIn(settings.cluster()) && poolerRenamesStatements());
     }
 
-    /** The version is kept, because the configuration is also written while clients wait for a promotion. */
+    /** The version is cached, because the configuration is also written while clients wait for a promotion. */
     private boolean poolerRenamesStatements() {
         var version = pooler.or(() -> PoolerVersion.installed(new ProgramRunner(account, Path.of("/"))));
         pooler = version;
         return version.filter(PoolerVersion::tracksPreparedStatements).isPresent();
     }
 
-    /** They replace all defaults, so they have to include what a major upgrade has added. */
+    /** Inherited parameters replace all defaults, so they have to include those that a major upgrade has added. */
     private Optional<SortedMap<String, String>> inheritedParameters() throws IOException {
         var inherited = InheritedConfiguration.of(home);
         if (inherited.isEmpty()) {
@@ -306,7 +306,7 @@ final class Installation {
                         + InheritedConfiguration.of(home)
                                 .map(InheritedConfiguration::identities)
                                 .orElse(""));
-        // The adopted settings of a cluster that was released before may name it.
+        // The adopted settings of a cluster that was released before may still name the key file.
         if (configuration.inherited().isEmpty()) {
             configuration.tls().deleteUnusedKey();
         }

@@ -153,7 +153,7 @@ record LocalDiscards(
             }
         }
 
-        /** Then even their first records differ. */
+        /** Two promotions differ even in their first records. */
         @Override
         public boolean isOfAnotherPromotion() {
             var start = recordEnd(ours.history().begin())

@@ -60,7 +60,7 @@ record LocalWalStorage(
     public WalStorage.Check repair(Optional<Lsn> replayed, Optional<Lsn> target, List<Upstream> members) {
         var isKnown = wal.isKnownFormat();
         var check = checkAndRepair(replayed, target, isKnown ? members : List.of());
-        // A promotion still has to learn that the WAL ends within a record.
+        // Even in an unknown WAL format, a promotion has to learn that the WAL ends within a record.
         return isKnown || !(check instanceof WalStorage.Check.Damaged) ? check : new WalStorage.Check.Intact();
     }
 
@@ -86,7 +86,7 @@ record LocalWalStorage(
             if (survey.damage().isEmpty()) {
                 return new WalStorage.Check.Intact();
             }
-            // With the end of its WAL lost, another standby's copy would only hide that it may have acknowledged more.
+            // If the end of its WAL is lost, another standby's copy would only hide that it may have acknowledged more.
             var isRepairable = survey.lost().isEmpty()
                     && !survey.run().covers(survey.end())
                     && survey.last().isAtLeast(survey.end());

@@ -43,8 +43,7 @@ final class Look {
      *
      * <p>A standby that has not streamed since its start reports only its replay position, not the end of its WAL.
      *
-     * <p>The standbys are read first, so the primary's WAL position is never older than that list ({@code
-     * Acknowledgements} relies on this). Likewise the replay position is read before the WAL receiver's row, so it
+     * <p>The standbys are read first, so the primary's WAL position is never older than that list (the synchronous set relies on this). Likewise the replay position is read before the WAL receiver's row, so it
      * exceeds {@code latest_end_lsn} only if the upstream has less WAL.
      *
      * <p>No view is read, because any role can queue an exclusive lock on one. Every login needs pg_database anyway.

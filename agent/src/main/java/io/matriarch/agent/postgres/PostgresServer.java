@@ -100,7 +100,7 @@ public interface PostgresServer extends AutoCloseable {
     Outcome promote(Duration patience, Timeline least);
 
     /**
-     * A fast shutdown, after which no process is left. When {@code patience} expires it becomes an immediate shutdown,
+     * A fast shutdown, after which no process is left. When {@code timeout} expires it becomes an immediate shutdown,
      * and then a kill. A standby that receives no WAL does not delay it.
      *
      * @param successor the standby that takes over; only this one has to receive all WAL, and the server is then killed
@@ -142,7 +142,7 @@ public interface PostgresServer extends AutoCloseable {
     Outcome commit(Epoch epoch, StandbySet standbys);
 
     /**
-     * A health check by processes and SQL that takes at most {@code patience}. A server that does not answer is
+     * A health check by processes and SQL that takes at most {@code timeout}. A server that does not answer is
      * reported as UNKNOWN, not as stopped.
      */
     PostgresReport observe(Duration patience);

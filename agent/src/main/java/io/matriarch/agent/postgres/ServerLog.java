@@ -36,11 +36,11 @@ public final class ServerLog {
                     + "|record with incorrect prev-link|record length \\d+ at|unexpected (?:pageaddr|timeline ID)|out-of-sequence timeline ID|there is no contrecord flag"
                     + "|could not read from (?:log|WAL) segment|WAL file is from different database system|waiting for WAL to become available)[^\"\n]{0,160}");
 
-    /** These do not end a server. */
+    /** The WAL receiver's errors, which do not end a server. */
     private static final Pattern OF_THE_RECEIVER = Pattern.compile("primary server|WAL stream|walreceiver");
 
     private static final String BY_SIGNAL = ") was terminated by signal ";
-    /** Without the detail that follows it, which quotes a user's statement. */
+    /** Matches without the detail that follows, which quotes a user's statement. */
     private static final Pattern KILLED = Pattern.compile(
             "[A-Za-z][A-Za-z ]{0,40}(?:\"[\\w ]{1,64}\" )?\\(PID \\d{1,10}\\) was terminated by signal \\d{1,2}(?:: [A-Za-z ]{1,40})?");
 

@@ -71,7 +71,7 @@ final class ServerObserver implements AutoCloseable {
         return log;
     }
 
-    /** Whether the last two postmasters have each ended by themselves, soon after this agent had started them. */
+    /** Whether the last two postmasters have each exited by themselves, soon after this agent had started them. */
     boolean keepsEnding() {
         return endedEarlyBefore && hasEndedEarly();
     }

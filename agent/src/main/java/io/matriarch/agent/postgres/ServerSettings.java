@@ -42,64 +42,10 @@ public record ServerSettings(
         Optional<PasswordChange> passwordChange)
         implements ServerSettingsBuilder.With {
 
-    /** For a cluster whose passwords were never rotated. */
-    public ServerSettings(
-            InstanceId instance,
-            NodeAddress address,
-            ClusterSettings cluster,
-            List<Member> members,
-            Secret postgresPassword,
-            Secret replicationPassword,
-            SortedMap<RoleName, Secret> rolePasswords,
-            BackupSecrets backupSecrets,
-            SortedMap<DatabaseName, Secret> baselines,
-            Optional<SystemIdentifier> former,
-            Optional<TlsConfig> tls) {
-        this(
-                instance,
-                address,
-                cluster,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                tls,
-                Optional.empty());
-    }
-
     public ServerSettings {
         members = List.copyOf(members);
         rolePasswords = Collections.unmodifiableSortedMap(new TreeMap<>(rolePasswords));
         baselines = Collections.unmodifiableSortedMap(new TreeMap<>(baselines));
-    }
-
-    /** Without an issued certificate. */
-    public ServerSettings(
-            InstanceId instance,
-            NodeAddress address,
-            ClusterSettings cluster,
-            List<Member> members,
-            Secret postgresPassword,
-            Secret replicationPassword,
-            SortedMap<RoleName, Secret> rolePasswords,
-            BackupSecrets backupSecrets,
-            SortedMap<DatabaseName, Secret> baselines,
-            Optional<SystemIdentifier> former) {
-        this(
-                instance,
-                address,
-                cluster,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                Optional.empty());
     }
 
     /** For a cluster whose backups need no secrets. */
@@ -121,6 +67,8 @@ public record ServerSettings(
                 rolePasswords,
                 BackupSecrets.NONE,
                 new TreeMap<>(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

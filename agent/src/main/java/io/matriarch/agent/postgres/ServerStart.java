@@ -71,7 +71,7 @@ record ServerStart(
         });
     }
 
-    /** Not with damaged WAL, where the recovery would write over the commits behind the damage. */
+    /** False with damaged WAL, where the recovery would overwrite the commits behind the damage. */
     private boolean isCrashedPrimaryOfAFencedSite() throws IOException {
         return SiteRecord.of(server.settings.cluster()).role() == SiteRole.FENCED
                 && !server.installation.isStandby()

@@ -37,7 +37,7 @@ final class UserSlots implements AutoCloseable {
 
     private static final Duration BETWEEN_ROUNDS = Duration.ofSeconds(1);
 
-    /** Between the restarts of two standbys, so that commits in quorum mode go on. */
+    /** The pause between the restarts of two standbys, so that commits in quorum mode go on. */
     private static final Duration STAGGER = Duration.ofSeconds(4);
 
     /** The longest wait for another standby that does not stream. */

@@ -164,7 +164,7 @@ class BackrestIT {
                 settings.rolePasswords(),
                 settings.backupSecrets(),
                 settings.baselines(),
-                former);
+                former, Optional.empty(), Optional.empty());
     }
 
     private static Restoration to(String restorePoint) {

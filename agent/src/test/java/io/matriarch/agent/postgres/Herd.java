@@ -214,7 +214,7 @@ public final class Herd implements AutoCloseable {
                         passwords,
                         backupSecrets,
                         new TreeMap<>(),
-                        Optional.empty());
+                        Optional.empty(), Optional.empty(), Optional.empty());
                 var home = Home.below(directory.resolve(deeper), member.instance(), programs);
                 herd.animals.add(new Animal(server(home, own), own, home));
             }

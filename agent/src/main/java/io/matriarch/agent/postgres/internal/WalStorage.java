@@ -35,7 +35,7 @@ public interface WalStorage {
     /** Copies that WAL of a stopped server to quarantine. */
     Outcome quarantine(DiscardedWal wal);
 
-    /** Sets {@link io.matriarch.agent.postgres.internal.discard.GivenUpParameter} on the running server. */
+    /** Sets {@code matriarch.given_up} on the running server. */
     Outcome publish(Timeline timeline, GivenUp givenUp);
 
     /** The same with what {@code source} has published; fails unless that is for {@code timeline}. */

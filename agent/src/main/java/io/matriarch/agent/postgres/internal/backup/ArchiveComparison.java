@@ -73,7 +73,7 @@ final class ArchiveComparison {
     /**
      * Expiry deletes WAL while it is listed, so a new gap counts only if a second reading has it too.
      *
-     * @param archiver as it was before this call
+     * @param archiver the archiver's state before this call
      * @param archives whether WAL reaches the repository now
      */
     synchronized Result compare(
@@ -170,7 +170,10 @@ final class ArchiveComparison {
         return emptiedFrom.map(segment -> new ArchiveHealth.Gap(repository.name(), segment, open)).stream();
     }
 
-    /** @param isPerHost then the timelines of other primaries are in their repositories, and are no gap */
+    /**
+     * @param isPerHost whether each host has its own repository; then other primaries' timelines are in theirs, and are
+     *     no gap
+     */
     private Result compare(
             SystemArchive archive,
             TimelineHistory history,

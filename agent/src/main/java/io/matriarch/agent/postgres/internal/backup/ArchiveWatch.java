@@ -155,7 +155,7 @@ public final class ArchiveWatch {
         return comparisons.computeIfAbsent(repository, _ -> new ArchiveComparison(home.data(), files, repository));
     }
 
-    /** Another backup of damaged data would be damaged too. */
+    /** No backup is requested while the data are damaged, because it would be damaged too. */
     private void note(List<ArchiveComparison.Result> results, Archiver.Status status, long generation) {
         var needed = results.stream()
                 .filter(result -> result.archives()

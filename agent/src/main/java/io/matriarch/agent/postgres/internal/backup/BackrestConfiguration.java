@@ -19,7 +19,7 @@ import java.util.List;
 record BackrestConfiguration(
         Home home, Path directory, ServerSettings settings, BackupSpec backups, Path sockets, int cores) {
 
-    /** Two repositories depend on it: one is served ahead while the other is down. */
+    /** Two repositories need asynchronous archiving, so that one goes on getting WAL while the other is down. */
     boolean isAsynchronous() {
         return backups.repositories() == 2
                 || !"n".equals(backups.options().global().get("archive-async"));

@@ -47,7 +47,7 @@ final class BackrestInfo {
                         .map(String::strip)
                         .filter(line -> !line.contains("INFO:") && !line.contains("DETAIL:"))
                         .map(line -> line.substring(Math.max(0, line.indexOf("ERROR:"))))
-                        // With the wrong passphrase it quotes what it could not read.
+                        // With the wrong passphrase pgBackRest quotes raw bytes.
                         .filter(line -> line.chars().allMatch(c -> c >= ' ' && c <= '~'))
                         .distinct()
                         .collect(Collectors.joining(" "))
@@ -55,7 +55,7 @@ final class BackrestInfo {
                 + (code.find() ? " " + code.group(1) : "");
     }
 
-    /** What pgBackRest says went wrong, on one line. */
+    /** pgBackRest's error, on one line. */
     static String errors(ProgramRunner.Ran.Exited exited) {
         if (exited.errors().contains("failed to execute") || exited.code() == 127) {
             return "pgbackrest is not installed (Debian: apt-get install pgbackrest): nothing is archived";

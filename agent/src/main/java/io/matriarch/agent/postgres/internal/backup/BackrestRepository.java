@@ -33,7 +33,7 @@ public final class BackrestRepository {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String IO_TIMEOUT = "--io-timeout=15";
 
-    /** A smaller backup.info can be written twice within the second that its time is given in. */
+    /** A smaller backup.info can be written twice within one second, the resolution of its modification time. */
     private static final long CACHED_FROM_BYTES = 256 << 10;
 
     private final String name;
@@ -143,7 +143,7 @@ public final class BackrestRepository {
         };
     }
 
-    /** Its backups, without the ranges of WAL. */
+    /** The stanza with its backups, but without the ranges of WAL. */
     public Stanza info() {
         try {
             var stanza = backups(Optional.empty());

@@ -140,7 +140,10 @@ public final class BackrestRestore {
         }
     }
 
-    /** Whether a {@code pg_pitr} cluster has not taken that backup itself. Under the same name it can restore its source's at any time. */
+    /**
+     * Whether that backup was taken by the source of this {@code pg_pitr} cluster. Under the same name, the cluster can
+     * restore its source's backups at any time.
+     */
     private boolean isOfSource(ServerSettings settings, Path restored) throws IOException {
         var taker = OwnerId.read(
                 restored.resolve(OwnerId.nameInData(settings.instance().cluster())));

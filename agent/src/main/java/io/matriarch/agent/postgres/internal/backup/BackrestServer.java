@@ -22,10 +22,10 @@ import java.util.stream.Stream;
  */
 public final class BackrestServer {
 
-    /** Also of its directory, below the instance's. */
+    /** Also the name of its directory, below the instance's. */
     public static final String NAME = "pgbackrest-server";
 
-    /** Runs in that directory. */
+    /** The command, to be run in that directory. */
     public static final List<String> COMMAND = List.of("sh", "start.sh");
 
     /** What precedes the 32 bytes of an Ed25519 key in PKCS #8. */

@@ -27,7 +27,10 @@ public final class BackupExpiry {
     /** The orchestrator repeats a hold; this covers its restart. */
     private static final Duration HOLD = Duration.ofMinutes(30);
 
-    /** So many full backups expire nothing after a major upgrade or its rollback. Each takes one, and the agent may have asked for one too. */
+    /**
+     * After a major upgrade or its rollback, this many full backups expire nothing. The operation takes one, and the
+     * agent may have asked for one too.
+     */
     private static final int FIRST_FULL_BACKUPS = 2;
 
     /** Reads the repository again, because it can be taken over during a backup or a hold. */

@@ -185,7 +185,7 @@ public record BackupRecovery(
     /**
      * Replays up to the target, and ends on a timeline of its own.
      *
-     * @param highest of the cluster's timelines, which this repository may not know
+     * @param highest the highest of the cluster's timelines, which this repository may not know
      * @param protectsTablespaces whether a replayed CREATE TABLESPACE fails, as it would write to a location that may
      *     be in use
      * @param isCopy whether the source may keep running beside it

@@ -39,7 +39,7 @@ public final class BackupRetries {
         pause = Deadline.in(FIRST_PAUSE.multipliedBy(1L << Math.min(inVain++, MOST_DOUBLINGS)), ticker);
     }
 
-    /** The repositories were in order at that generation. */
+    /** Records that the repositories needed no backup at that generation. */
     synchronized void satisfied(long seenAt) {
         if (isCurrent(seenAt)) {
             inVain = 0;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** Keeps at most {@link #MOST} backups of one system, however many it is offered. They come oldest first. */
 final class BackupSelection {
 
-    /** Keeps a catalog within the size of a message. */
+    /** Keeps a catalog within the size limit of a message. */
     static final int MOST = 400;
 
     private static final int OLDEST = 10;

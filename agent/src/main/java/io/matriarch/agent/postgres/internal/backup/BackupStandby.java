@@ -32,7 +32,10 @@ record BackupStandby(Home home, ProgramRunner commands, Ticker ticker) {
         record None(String why) implements Choice {}
     }
 
-    /** The most advanced one that streams from here without a delay, has no damaged page, and answers at {@code port}. */
+    /**
+     * The most advanced standby that streams from here without a delay, has no damaged page, and answers at {@code
+     * port}.
+     */
     Choice choose(ServerSettings settings, int port) {
         var reasons = new ArrayList<String>();
         for (var member : streaming(settings)) {

@@ -23,7 +23,10 @@ public record CopyIsolation(Path data) {
 
     private static final Pattern WORKERS = Pattern.compile("(?is)\\s*max_worker_processes[\\s='].*");
 
-    /** One on each line. With its slot's name, even DROP SUBSCRIPTION in the copy would drop the slot that the source reads. */
+    /**
+     * One statement on each line. With its slot's name, even DROP SUBSCRIPTION in the copy would drop the slot that the
+     * source reads.
+     */
     String statements() {
         return """
                 COPY (SELECT datname, subname, subslotname, subenabled FROM pg_subscription s JOIN pg_database d ON d.oid = s.subdbid) TO %s (FORMAT csv, HEADER)

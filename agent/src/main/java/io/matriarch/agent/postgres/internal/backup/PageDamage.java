@@ -22,7 +22,7 @@ public record PageDamage(Home home, ServerFiles files) {
         return text(mark());
     }
 
-    /** The first finding stays. */
+    /** Marks the data directory as damaged. The first finding is kept. */
     public void note(String what) {
         if (!Files.exists(mark())) {
             LOG.warn("the data directory has damaged pages: {}", what);

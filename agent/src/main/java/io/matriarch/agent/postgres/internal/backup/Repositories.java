@@ -73,7 +73,7 @@ public final class Repositories {
         return all(cluster).stream().filter(Repositories::isDeclared).toList();
     }
 
-    /** Those that a drill or a branch may restore from; without a job, those of a restore. */
+    /** The repositories that a drill or a branch may restore from; without a job, those of a restore. */
     public List<BackrestRepository> of(ServerSettings settings, Optional<SideJob.Work> job) throws IOException {
         var cluster = settings.instance().cluster();
         return switch (job.orElse(null)) {
@@ -105,7 +105,7 @@ public final class Repositories {
         return repository.name().startsWith("repo");
     }
 
-    /** The declared ones first. */
+    /** All repositories, the declared ones first. */
     public List<BackrestRepository> all(ClusterName cluster) throws IOException {
         synchronized (WRITING) {
             if (!Files.exists(backrest.configuration())) {
@@ -194,7 +194,10 @@ public final class Repositories {
         }
     }
 
-    /** Reads them side by side. One that takes too long goes on, so that a later call finds its listing cached. */
+    /**
+     * Reads the repositories concurrently. A reading that takes too long goes on, so that a later call finds its
+     * listing cached.
+     */
     public Catalog read(List<BackrestRepository> repositories, Optional<Restoration> wanted, Duration timeout) {
         var deadline = Deadline.in(timeout, ticker);
         beforeReading.accept(Collections.min(List.of(timeout.dividedBy(3), LONGEST_CATCH_UP)));

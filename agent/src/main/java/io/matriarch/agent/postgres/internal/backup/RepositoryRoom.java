@@ -63,8 +63,8 @@ public final class RepositoryRoom {
     }
 
     /**
-     * The archive may borrow the space of pg_wal, which the stages of a filling disk get back: that can spare it a gap. It does so until slots
-     * have been released, and stops before a switchover.
+     * The archive may count the space of pg_wal as free, because the disk policy gets that back; this can avoid a gap.
+     * Archiving goes on until slots have been released, and stops before a switchover.
      */
     private boolean stopsArchiving(Disk disk, Path repository) {
         var limits = new DiskLimits(disk.totalBytes());

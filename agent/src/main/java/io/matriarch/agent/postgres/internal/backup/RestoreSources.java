@@ -35,7 +35,7 @@ public record RestoreSources(Repositories repositories, DataInspection inspectio
     }
 
     /**
-     * The best first; never none.
+     * The sources that reach the target, the best first; never empty.
      *
      * @throws IOException with the reason, if there is none
      */
@@ -72,7 +72,7 @@ public record RestoreSources(Repositories repositories, DataInspection inspectio
         };
     }
 
-    /** Any of them may have the latest WAL, and only a time says by itself which timeline it means. */
+    /** Any repository may have the latest WAL, and only a time target identifies its timeline by itself. */
     private static boolean dependsOnAllRepositories(Restoration asked) {
         return asked.backup().isEmpty()
                 && (asked.target() instanceof RecoveryTarget.EndOfWal
@@ -116,7 +116,10 @@ public record RestoreSources(Repositories repositories, DataInspection inspectio
         attempt.from(newestFirst.getLast());
     }
 
-    /** The oldest of those that has all tablespaces of {@code data}, else the newest. A manifest can be large, so few are read. */
+    /**
+     * The oldest source that has all tablespaces of {@code data}, else the newest. A manifest can be large, so this is
+     * a binary search.
+     */
     public static Source oldestWithAllTablespaces(List<Source> newestFirst, Path data) throws IOException {
         var has = 0;
         for (var lacks = newestFirst.size(); lacks - has > 1; ) {

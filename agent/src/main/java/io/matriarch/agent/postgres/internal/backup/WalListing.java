@@ -32,7 +32,7 @@ final class WalListing {
             Pattern.compile("([0-9A-F]{8})([0-9A-F]{8})([0-9A-F]{8})-[0-9a-f]{40}(?:\\.(?:gz|bz2|lz4|zst))?");
     private static final int PER_REFRESH = 8;
 
-    /** So many new subdirectories are listed with all others, in one call. */
+    /** With this many new subdirectories, the whole archive is listed in one call. */
     private static final int MANY = 64;
 
     /** Each file is a field name, and Jackson would keep those in a table. */

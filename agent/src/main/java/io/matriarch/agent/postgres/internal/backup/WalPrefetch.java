@@ -19,7 +19,7 @@ record WalPrefetch(BackrestRepository repository, Path data, ServerFiles files) 
 
     static final long QUEUE_BYTES = 512L << 20;
 
-    /** They mostly wait for the repository. */
+    /** The number of processes, which mostly wait for the repository. */
     private static final int PROCESSES = 8;
 
     private static final Duration STOP = Duration.ofSeconds(30);

@@ -62,7 +62,10 @@ public final class CatalogGuard {
     private int rounds;
     private volatile boolean lockedOut;
 
-    /** Null until Convergence has run with the present role and settings: a rotated password must not be set back. */
+    /**
+     * Null until the catalog was synchronized with the present role and settings: a rotated password must not be set
+     * back.
+     */
     private volatile @Nullable ServerSettings applied;
 
     public CatalogGuard(
@@ -164,7 +167,7 @@ public final class CatalogGuard {
                         .toList());
     }
 
-    /** One at a time, because each takes a new connection. */
+    /** Checks one database at a time, because each takes a new connection. */
     private void checkNextPooledDatabase(Pass pass) {
         var askers = List.copyOf(pass.settings().cluster().askers().entrySet());
         problems.keySet()
@@ -199,7 +202,10 @@ public final class CatalogGuard {
                 .orElse(true);
     }
 
-    /** The refusal, unless it is for load or a shutdown, or of the authentication, which differs from that of other hosts. */
+    /**
+     * Returns why the login is refused. Refusals for load or a shutdown are ignored, and so are those of
+     * authentication, whose rules differ for other hosts.
+     */
     private Optional<String> logInAsReplicator(ServerSettings settings) {
         var self = new Upstream(
                 settings.instance().value(),

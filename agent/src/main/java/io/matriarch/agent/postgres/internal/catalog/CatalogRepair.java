@@ -21,7 +21,10 @@ import java.util.stream.Stream;
 /** The statements that give Matriarch's roles back what users have taken from them. Each plan is empty while nothing is missing. */
 final class CatalogRepair {
 
-    /** What LeaderHistory, SlotCopies and pg_rewind use, and PUBLIC or pg_monitor may use unless that is revoked. */
+    /**
+     * The functions that rejoining, slot copies and pg_rewind use. PUBLIC or pg_monitor may call them unless that is
+     * revoked.
+     */
     private static final String FUNCTIONS = """
             'current_setting', 'set_config', 'pg_control_checkpoint', 'pg_current_wal_insert_lsn', 'pg_get_replication_slots',
             'pg_is_in_recovery', 'pg_ls_waldir', 'pg_stat_get_activity', 'pg_stat_get_wal_senders', 'pg_tablespace_location'""";

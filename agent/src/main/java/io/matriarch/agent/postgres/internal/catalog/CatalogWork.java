@@ -58,13 +58,16 @@ public final class CatalogWork {
         }
     }
 
-    /** The first primary has been built. What initdb has just created needs no order, because it holds nothing of a user. */
+    /**
+     * Called when the first primary has been created. Right after initdb no order is needed, because there are no user
+     * objects yet.
+     */
     public synchronized void built(ServerSettings settings) {
         built = true;
         afterInitdb = settings.cluster().inside().origin().isEmpty();
     }
 
-    /** The server is not the primary that the order was given to, or has other data. */
+    /** Called when the server is not the primary that got the order, or has other data. */
     public synchronized void forget() {
         held = Optional.empty();
         progress = Optional.empty();

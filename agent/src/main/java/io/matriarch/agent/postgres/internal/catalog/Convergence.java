@@ -55,7 +55,7 @@ public final class Convergence {
     /** On a primary: slots, Matriarch's own roles, and the pending order, if any. */
     public Outcome ofPrimary(ServerSettings settings, CatalogWork work) {
         var done = new ArrayList<SqlStep>();
-        // Standbys wait for these.
+        // First, because standbys wait for the slots and the replication role.
         var answer = maintenance.ask(PATIENCE, connection -> {
             List<Shortfall> failures = new ArrayList<>(slots(connection, settings, true));
             failures.addAll(SqlStep.execute(connection, forReplicator(connection, settings), done::add));
@@ -137,7 +137,7 @@ public final class Convergence {
         var steps = new ArrayList<SqlStep>();
         var replicator = settings.cluster().inside().replicationRole();
         var roles = RoleConvergence.read(connection);
-        // The primary that was to set it may have failed first.
+        // The primary that was to set the superuser's password may have failed first.
         settings.passwordChange()
                 .ifPresent(_ -> steps.addAll(RoleConvergence.planSuperuser(roles, settings.postgresPassword())));
         steps.addAll(RoleConvergence.planReplicator(

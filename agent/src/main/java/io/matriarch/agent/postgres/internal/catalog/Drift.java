@@ -160,7 +160,7 @@ public final class Drift {
                 .toList();
     }
 
-    /** Only for a plan: a session in template1 holds up CREATE DATABASE. */
+    /** Used only for a plan, because a session in template1 blocks CREATE DATABASE. */
     private void compareOptionalExtensions(Deadline deadline) {
         var extensions = new OptionalExtensions(settings.cluster());
         for (var database : extensions.databases()) {

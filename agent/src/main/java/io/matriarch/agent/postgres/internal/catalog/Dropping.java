@@ -91,7 +91,7 @@ final class Dropping {
         return failures.isEmpty() ? new Result.Gone() : new Result.Failed(failures);
     }
 
-    /** PostgreSQL drops no template. */
+    /** PostgreSQL refuses to drop a template database. */
     private static String noTemplate(String database) {
         return "BEGIN ALTER DATABASE %s IS_TEMPLATE false; EXCEPTION WHEN invalid_catalog_name THEN NULL; END"
                 .formatted(database);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Creates and checks the function that {@link io.matriarch.agent.postgres.PasswordLookup#QUERY} calls. */
+/** Creates and checks the function that {@code PasswordLookup.QUERY} calls. */
 public final class PasswordLookupFunction {
 
     private static final String SCHEMA = "matriarch";

@@ -49,7 +49,9 @@ public final class SubscriptionGuard {
         }
     }
 
-    /** Of the checks in a row that have found a worker busy, how many there were, and in how many it waited for a standby. */
+    /**
+     * Counts the consecutive checks that have found a worker busy, and those of them in which it waited for a standby.
+     */
     private record Busy(int checks, int forStandbys) {
 
         boolean isBehind() {

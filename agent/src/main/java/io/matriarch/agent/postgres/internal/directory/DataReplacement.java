@@ -82,7 +82,7 @@ public final class DataReplacement {
         files.rename(fresh, data);
     }
 
-    /** What was replaced, oldest first. */
+    /** The replaced data directories, oldest first. */
     List<Path> replaced() throws IOException {
         return ServerFiles.siblings(data, REPLACED);
     }
@@ -110,7 +110,9 @@ public final class DataReplacement {
         files.deleteTree(directory);
     }
 
-    /** Only what is a data directory, or was made for one, and does not hold the one in use. */
+    /**
+     * Deletes the target only if it is a data directory, or was created for one, and does not contain the one in use.
+     */
     private void deleteTarget(Path link) throws IOException {
         var real = link.toRealPath();
         var isData = Files.exists(real.resolve("PG_VERSION")) || real.toString().endsWith("-" + link.getFileName());

@@ -47,7 +47,7 @@ public final class DiskGuard implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskGuard.class);
 
-    /** A round comes before writers at this rate could reach the limit. */
+    /** The next round comes before writers at this rate could reach the limit. */
     private static final long BYTES_PER_MILLI = 1L << 20;
 
     private static final long LEAST_PAUSE_MILLIS = 100;
@@ -78,7 +78,7 @@ public final class DiskGuard implements AutoCloseable {
     private final Map<Object, DiskMeter> meters = new HashMap<>();
     private final Set<Path> reserves = new HashSet<>();
 
-    /** As the last round found them, if it had nothing to do. */
+    /** The volumes of the last round, if that had nothing to do. */
     private List<DiskVolume> idleVolumes = List.of();
 
     private DiskState state = DiskState.NONE;

@@ -28,7 +28,10 @@ final class DiskMeter {
 
     private static final int REST_WITH_SPACE = 1_000;
 
-    /** For so long after a forecast any steady growth gives one, so that a varying rate does not turn the warning on and off. */
+    /**
+     * For this long after a forecast, any steady growth gives another, so that a varying rate does not turn the warning
+     * on and off.
+     */
     private static final Duration HYSTERESIS = Duration.ofMinutes(1);
 
     private final Ticker ticker;

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * A file system that the server writes to.
  *
  * @param lacksInodes whether the free bytes of {@code disk} stand for its last inodes
- * @param directories the server's on it, links resolved, by {@link DiskReport.Volume#name}
+ * @param directories the server's directories on it, links resolved, by {@link DiskReport.Volume#name}
  */
 record DiskVolume(Home home, Object device, Disk disk, boolean lacksInodes, Map<String, Path> directories) {
 
@@ -38,7 +38,7 @@ record DiskVolume(Home home, Object device, Disk disk, boolean lacksInodes, Map<
     /** pg_basebackup, pg_rewind and pgBackRest copy no file whose name begins so. */
     private static final String TEMPORARY = "pgsql_tmp";
 
-    /** As they are linked and mounted now; none without a data directory. */
+    /** The server's volumes as they are linked and mounted now; none without a data directory. */
     static List<DiskVolume> of(Home home) throws IOException {
         var links = home.data().resolve("pg_tblspc");
         if (!Files.isDirectory(links)) {
@@ -117,7 +117,7 @@ record DiskVolume(Home home, Object device, Disk disk, boolean lacksInodes, Map<
                 .orElse(inside.resolve(TEMPORARY + "." + name));
     }
 
-    /** Of random bytes, which a file system cannot compress. */
+    /** Writes random bytes, which a file system cannot compress. */
     void createReserve(ServerFiles files) throws IOException {
         var unfinished = Path.of(reserveFile() + ".new");
         var random = new SplittableRandom(0);
@@ -136,7 +136,7 @@ record DiskVolume(Home home, Object device, Disk disk, boolean lacksInodes, Map<
         }
     }
 
-    /** Those that {@code LogKeeper} has put aside. */
+    /** Deletes the logs that the agent has rotated. */
     void deleteRotatedLogs() throws IOException {
         for (var directory : list(home.directory(), "(?!(pg)?data).*")) {
             if (Files.isDirectory(directory) && Files.isWritable(directory) && holds(directory)) {

@@ -29,7 +29,7 @@ final class WriteBarrier {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** Each takes a connection. */
+    /** Each locked database takes a connection. */
     private static final int MOST_DATABASES = 4;
 
     /** The agent's own sessions, and those of an operator who frees space. */
@@ -47,7 +47,7 @@ final class WriteBarrier {
     /**
      * @param writes false for a commit that waits for a standby, which terminating would make visible too early
      * @param blocked by a lock of this barrier
-     * @param tables the OIDs of those that it writes to although it began after the refusal
+     * @param tables the OIDs of the tables that it writes to, if its transaction began after writes were refused
      */
     private record Session(
             int pid,
@@ -83,8 +83,7 @@ final class WriteBarrier {
         if (since.isEmpty()) {
             since = server.values(TIMEOUT, "SELECT now() + '100 ms'").stream().findFirst();
         }
-        var answer = server.ask(TIMEOUT, this::sessions);
-        var sessions = answer.toOptional().orElseThrow(() -> new IOException(answer.problem()));
+        var sessions = server.ask(TIMEOUT, this::sessions).orThrow();
         var others = sessions.stream().filter(session -> !session.exempt()).toList();
         for (var session : others) {
             if (session.writes()) {

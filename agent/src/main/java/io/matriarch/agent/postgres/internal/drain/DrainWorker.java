@@ -98,7 +98,7 @@ public final class DrainWorker {
     /**
      * Takes no lock, because its holder may be rendering the poolers' configuration.
      *
-     * @param longTransactions those of the last health check
+     * @param longTransactions as of the last health check
      */
     public ClientsReport report(List<String> longTransactions) {
         var latest = current;

@@ -76,7 +76,7 @@ public final class SoftwareSurvey {
         durability = Optional.empty();
     }
 
-    /** Does what is due. One thread calls it. */
+    /** Runs the parts of the survey that are due. One thread calls it. */
     public void advance(Sql server, ServerSettings settings) {
         try {
             var started = server.values(ANSWER, "SELECT pg_postmaster_start_time()");
@@ -118,7 +118,7 @@ public final class SoftwareSurvey {
         }
     }
 
-    /** Empty if the database has given no answer that says something of this host. */
+    /** Empty if the database's answer says nothing about this host. */
     private Optional<List<String>> ask(String database, ServerSettings settings) {
         try (var sql = new Sql(() -> Sql.Target.catalogOf(home, settings, database), waiting.ticker())) {
             return switch (sql.ask(ANSWER, connection -> rowsOf(connection, settings))) {

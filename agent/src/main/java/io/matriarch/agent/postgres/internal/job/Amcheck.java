@@ -26,7 +26,7 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
     static final String APPLICATION = "matriarch-check";
     static final int NICENESS = 19;
 
-    /** Without any progress; pg_amcheck shows none within one relation. */
+    /** The limit without any progress. pg_amcheck shows none within one relation. */
     static final Duration LONGEST = Duration.ofDays(7);
 
     private static final int LONGEST_LINE = 4_096;
@@ -50,7 +50,7 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
                 && !message.startsWith("could not load library");
     }
 
-    /** @param unchecked the relations at which it was stopped for another reason, such as a recovery conflict */
+    /** @param unchecked the relations whose check failed for another reason, such as a recovery conflict */
     record Report(List<String> damage, List<String> unchecked) {
 
         /** @param isInUse whether relations may have been dropped meanwhile */
@@ -148,7 +148,7 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
         }
     }
 
-    /** By the last percentage in a line of {@code --progress}, of 1. */
+    /** The completed fraction, from the last percentage in a line of {@code --progress}. */
     static Optional<Double> shareIn(String line) {
         return PERCENT.matcher(line)
                 .results()

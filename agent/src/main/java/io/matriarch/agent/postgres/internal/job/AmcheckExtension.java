@@ -25,7 +25,7 @@ record AmcheckExtension(JobHost host, ServerSettings settings) {
                 SELECT FROM pg_roles r WHERE NOT rolsuper AND (r.oid = nspowner OR has_schema_privilege(r.oid, n.oid, 'CREATE')
                     OR r.oid IN (SELECT proowner FROM pg_proc WHERE pronamespace = n.oid))))""";
 
-    /** In the schema that pg_amcheck itself would use, and without firing event triggers. */
+    /** Creates it in the schema that pg_amcheck itself would use, without firing event triggers. */
     static final String CREATE =
             "SET session_replication_role = replica; CREATE EXTENSION IF NOT EXISTS amcheck SCHEMA pg_catalog;"
                     + " ALTER EXTENSION amcheck SET SCHEMA pg_catalog";

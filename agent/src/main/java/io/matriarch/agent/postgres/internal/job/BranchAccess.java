@@ -43,7 +43,7 @@ final class BranchAccess implements AutoCloseable {
         nextComparison = run.host().waiting().deadline(Duration.ZERO);
     }
 
-    /** Before the branch opens, there is no earlier state to go by. */
+    /** Requires a fresh comparison with production, as before the branch opens. */
     void distrust() {
         trustedUntil = run.host().waiting().deadline(Duration.ZERO);
         nextComparison = trustedUntil;
@@ -96,7 +96,7 @@ final class BranchAccess implements AutoCloseable {
         var limits = production.databases();
         var open = control.values(
                 ANSWER, "SELECT oid || ' ' || datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2");
-        var own = answered(control.ask(ANSWER, BranchSource::databases));
+        var own = control.ask(ANSWER, BranchSource::databases).orThrow();
         for (var row : open) {
             var oidAndName = row.split(" ", 2);
             var database = oidAndName[1];
@@ -128,11 +128,7 @@ final class BranchAccess implements AutoCloseable {
     }
 
     private static BranchRoles.Catalog roles(Sql branch) throws IOException {
-        return answered(branch.ask(ANSWER, connection -> BranchRoles.read(connection, true)));
-    }
-
-    private static <T> T answered(Sql.Answer<T> answer) throws IOException {
-        return answer.toOptional().orElseThrow(() -> new IOException(answer.problem()));
+        return branch.ask(ANSWER, connection -> BranchRoles.read(connection, true)).orThrow();
     }
 
     private static void execute(Sql branch, List<String> statements) throws IOException {

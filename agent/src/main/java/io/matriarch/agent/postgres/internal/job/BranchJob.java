@@ -28,7 +28,7 @@ record BranchJob(JobRun run) {
 
     private static final Logger LOG = LoggerFactory.getLogger(BranchJob.class);
 
-    /** Below the cluster's clients, but an operator is waiting for it. */
+    /** A lower priority than the cluster's clients, but not the lowest, because an operator is waiting. */
     private static final int NICENESS = 10;
 
     private static final int FIRST_PORT = 15_432;

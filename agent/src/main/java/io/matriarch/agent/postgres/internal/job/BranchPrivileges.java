@@ -14,7 +14,7 @@ import java.util.List;
  * memory does not grow with the number of tables.
  */
 enum BranchPrivileges {
-    /** Those that every database shows. */
+    /** The shared objects, which every database shows. */
     SHARED("""
         SELECT 'DATABASE', quote_ident(datname), datdba, datacl, acldefault('d', datdba), oid FROM pg_database
         UNION ALL SELECT 'TABLESPACE', quote_ident(spcname), spcowner, spcacl, acldefault('t', spcowner), oid FROM pg_tablespace"""),

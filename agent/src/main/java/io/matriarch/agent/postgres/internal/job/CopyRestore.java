@@ -21,7 +21,7 @@ import java.util.Optional;
 /** Restores the copy of a drill or a branch into the job's directory, tablespaces and WAL included. */
 record CopyRestore(JobRun run, int niceness) {
 
-    /** To a restore point that the primary creates now. Reaching it proves all WAL since the backup. */
+    /** Restores to a restore point that the primary creates now. Reaching it proves all WAL since the backup. */
     void toPresent(List<BackrestRepository> among, boolean oldest) throws IOException {
         var troubles = among.stream()
                 .flatMap(repository -> repository.info().trouble().stream())

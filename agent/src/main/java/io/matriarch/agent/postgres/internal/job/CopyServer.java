@@ -78,7 +78,7 @@ final class CopyServer {
         return programs;
     }
 
-    /** On a socket that only the server's account can reach. */
+    /** Starts the server on a socket that only its account can reach. */
     void startPrivate() throws IOException {
         var access = directory.root().resolve("pg_hba.conf");
         files.write(access, "local all all trust\n");
@@ -102,7 +102,7 @@ final class CopyServer {
         rollBackPrepared();
     }
 
-    /** No transaction manager finishes them here, and they would hold their locks for ever. */
+    /** No transaction manager finishes prepared transactions here, and they would hold their locks for ever. */
     private void rollBackPrepared() throws IOException {
         try (var server = connect("template1", SuperuserSession.CATALOG_ONLY)) {
             for (var database : server.values(START, "SELECT DISTINCT database FROM pg_prepared_xacts")) {
@@ -178,7 +178,7 @@ final class CopyServer {
         }
     }
 
-    /** While it is private. No event trigger fires. */
+    /** A superuser's session while the server is private. No event trigger fires. */
     Sql connect(String database, String options) {
         return new Sql(
                 () -> Sql.Target.copy(run.settings(), directory.socket(), database, NO_TRIGGERS + options),
@@ -206,7 +206,10 @@ final class CopyServer {
                 run.host().waiting().ticker());
     }
 
-    /** Once it is open on {@code port}, under the access rules of the member. No event trigger fires. */
+    /**
+     * A superuser's session once the server is open on {@code port}, under the member's access rules. No event trigger
+     * fires.
+     */
     Sql connect(int port, String database, String options) {
         return new Sql(
                 () -> {

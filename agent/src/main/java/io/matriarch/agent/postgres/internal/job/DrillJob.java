@@ -43,7 +43,10 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
                 () -> BackupRecovery.requireReserve(directory.root(), directory.reserveBytes()));
     }
 
-    /** Out of any schema in which users could have put functions of the same names. pg_amcheck creates it where it is missing. */
+    /**
+     * Moves amcheck out of any schema in which users could have put functions of the same names. pg_amcheck creates it
+     * where it is missing.
+     */
     private void moveAmcheck(CopyServer server) throws IOException {
         var databases = new AllDatabases(
                 server.programs(),

@@ -33,7 +33,7 @@ public record JobHost(Home home, OsAccount account, Waiting waiting, InstantSour
                         .toList());
     }
 
-    /** To the member's own server. */
+    /** A session on the member's own server. */
     Sql connect(ServerSettings settings) {
         return new Sql(() -> Sql.Target.superuser(home, settings), waiting.ticker());
     }

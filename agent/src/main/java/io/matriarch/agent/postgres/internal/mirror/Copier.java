@@ -57,7 +57,7 @@ final class Copier {
         return fits ? Optional.of(new Source(this, peer, listing, local.version())) : Optional.empty();
     }
 
-    /** The lines of the peer's {@link ExpiryRecord}, if they have changed. */
+    /** Fetches the lines of the peer's {@link ExpiryRecord}, if they have changed. */
     void copyExpiries(Source source, StanzaDirectory stanza, ExpiryLines lines) throws IOException {
         var entry = source.listing().entries().get(ExpiryRecord.PATH);
         if (entry != null && !entry.toString().equals(compared.get(entry.path()))) {
@@ -84,7 +84,7 @@ final class Copier {
         for (var id : matching(source.listing().in("archive"), StanzaDirectory.ARCHIVE_ID)) {
             for (var history : matching(source.listing().in(id.path()), StanzaDirectory.HISTORY)) {
                 var own = stanza.resolve(history.path());
-                // An empty one stands for a skipped timeline.
+                // An empty history file stands for a skipped timeline.
                 if ((!Files.exists(own) || Files.size(own) < history.bytes()) && !expired.hasHistory(history.path())) {
                     histories.add(new Peer.Transfer(history, own));
                 }
@@ -147,7 +147,7 @@ final class Copier {
         }
     }
 
-    /** The newest full backup first, and each before those that depend on it. */
+    /** Copies the newest full backup first, and each backup before those that depend on it. */
     void copyBackups(Source source, LocalStanza local, ExpiryRecord expired, Peer.Pace pace) throws IOException {
         var stanza = local.directory();
         var labels = matching(source.listing().in("backup"), StanzaDirectory.LABEL).stream()
@@ -174,7 +174,7 @@ final class Copier {
         return "backup/%s/%s".formatted(label, StanzaDirectory.MANIFEST);
     }
 
-    /** Goes on with the files that an earlier attempt has left, from whichever member. */
+    /** Resumes with the files that an earlier attempt has left, from any member. */
     private static Path stage(Peer peer, String label, StanzaDirectory stanza, Peer.Pace pace) throws IOException {
         var staged = stanza.resolve(STAGING + "/" + label);
         var missing = new ArrayList<Peer.Transfer>();
@@ -190,7 +190,7 @@ final class Copier {
                 missing.add(new Peer.Transfer(entry, target));
             }
         }
-        // If it can still be read at the end, no expiry has thinned out the listing.
+        // The manifest comes last: if it can still be read then, no expiry has removed files from the listing.
         missing.add(new Peer.Transfer(manifest, staged.resolve(StanzaDirectory.MANIFEST)));
         stanza.requireRoom(
                 missing.stream().mapToLong(file -> file.source().bytes()).sum());

@@ -56,7 +56,7 @@ record LocalStanza(
         }
     }
 
-    /** If only the backups have moved. */
+    /** Undoes an interrupted move in which only the backups have moved. */
     private void undoPuttingAside() throws IOException {
         var aside = nextFormer();
         if (directory.has("archive") && !directory.has("backup") && aside.has("backup")) {
@@ -122,7 +122,7 @@ record LocalStanza(
         }
     }
 
-    /** It stays restorable, as a former repository. */
+    /** Moves the stanza aside. It stays restorable, as a former repository. */
     private void putAside() throws IOException {
         var aside = nextFormer();
         repositories.addFormer(repository, aside.root());

@@ -35,10 +35,10 @@ final class MirrorSession implements AutoCloseable {
     /** Two rounds and a half. A mirror that was complete within this time is reported without its age, so that its report does not change. */
     private static final Duration CURRENT = Duration.ofSeconds(75);
 
-    /** For a new primary to archive the WAL that it has kept as a standby. */
+    /** The time for a new primary to archive the WAL that it has retained as a standby. */
     private static final Duration AFTER_PROMOTION = Duration.ofMinutes(5);
 
-    /** Its time is when the mirror last had all that the primary had. */
+    /** This file's modification time is when the mirror last had all that the primary had. */
     private static final String COMPLETE = "mirror/complete";
 
     /** Copies the WAL of all members. */
@@ -57,7 +57,10 @@ final class MirrorSession implements AutoCloseable {
     private final Map<InstanceId, Copier> copiers = new HashMap<>();
     private final Sql sql;
 
-    /** It names the directory once another member was seen to use it, which then counts as shared while that member is away or the volume is not mounted. */
+    /**
+     * A file that names the directory once another member was seen to use it. The directory then counts as shared even
+     * while that member is down or the volume is not mounted.
+     */
     private final Path sharedMark;
 
     private volatile Mirror.Request request;

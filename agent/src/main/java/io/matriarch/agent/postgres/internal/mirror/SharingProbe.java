@@ -43,7 +43,7 @@ record SharingProbe(String name, Instant placedAt) {
                 .findFirst();
     }
 
-    /** Whichever host has placed its probe later sees both. */
+    /** The host that has placed its probe later sees both. */
     boolean isSharedWith(InstanceId member, Peer.Listing listing, StanzaDirectory stanza, Instant now)
             throws IOException {
         var theirs = of(member, listing);

@@ -88,7 +88,7 @@ record StanzaDirectory(Path root, ClusterName cluster, ServerFiles files) {
                         .findFirst();
     }
 
-    /** With its parents, all of them the account's. */
+    /** Creates a directory with its parents, all owned by the server's account. */
     void create(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             var parent = Objects.requireNonNull(directory.getParent());
@@ -103,7 +103,9 @@ record StanzaDirectory(Path root, ClusterName cluster, ServerFiles files) {
         files.touch(file);
     }
 
-    /** A member with less free space would be warned of, and could not take over from a full primary. */
+    /**
+     * With less free space a member would raise a warning, and could not take over from a primary whose disk is full.
+     */
     void requireRoom(long bytes) throws Full {
         var disk = DiskSpace.at(root);
         if (disk.isPresent()) {

@@ -21,7 +21,7 @@ public record Machine(long memory, int cores, long disk) {
                 DiskSpace.at(directory).map(Disk::totalBytes).orElse(0L));
     }
 
-    /** Asked once: the beans are slow to load. */
+    /** Read once, because the management beans are slow to load. */
     private static final class Memory {
 
         static final long BYTES =

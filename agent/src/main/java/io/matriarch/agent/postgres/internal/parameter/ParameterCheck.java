@@ -127,7 +127,7 @@ public final class ParameterCheck {
                 .findFirst();
     }
 
-    /** Those of {@code parameters} that a reason names, or a library in them; all when it names none. */
+    /** The {@code parameters} that an error names, directly or by a library; all if it names none. */
     static Collection<String> namedIn(String reason, SortedMap<String, String> parameters) {
         var quoted = QUOTED.matcher(reason).results().map(one -> one.group(1)).toList();
         var named = parameters.entrySet().stream()

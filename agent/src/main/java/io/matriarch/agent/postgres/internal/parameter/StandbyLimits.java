@@ -19,7 +19,7 @@ public final class StandbyLimits {
 
     private StandbyLimits() {}
 
-    /** Those of the primary's values that exceed what this server runs with, as {@code name = value}. */
+    /** The primary's values that exceed what this server runs with, as {@code name = value}. */
     public static List<String> exceeded(Connection connection, Map<String, Integer> ofPrimary) throws SQLException {
         var exceeded = new ArrayList<String>();
         try (var statement = connection.prepareStatement("SELECT current_setting(?)::int")) {

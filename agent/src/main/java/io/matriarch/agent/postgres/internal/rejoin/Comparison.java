@@ -154,7 +154,7 @@ public final class Comparison {
         }
     }
 
-    /** Streaming would rewrite that page, and recovery would go on after the records that it has dropped. */
+    /** Whether recovery has skipped records. Streaming would rewrite that page, and recovery would go on after them. */
     private boolean hasSkippedRecords(Lsn replayed, Lsn end) throws IOException {
         return !replayed.isAtLeast(end)
                 && new WalFiles(home.data())

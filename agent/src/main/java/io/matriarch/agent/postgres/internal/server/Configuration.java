@@ -405,7 +405,7 @@ public record Configuration(
                 settings.cluster().value(NamedSetting.PASSWORD_METHOD).orElseThrow());
         values.put("synchronous_standby_names", waitsFor);
 
-        // The agent, not the postmaster, decides what follows a crash: a standby may be the faster answer.
+        // The agent, not the postmaster, decides what follows a crash, because promoting a standby may be faster.
         values.put("restart_after_crash", "off");
         values.put("recovery_target_timeline", "latest");
         inherited.ifPresent(before -> keep(before, values));
@@ -446,7 +446,7 @@ public record Configuration(
             case StartAs.Standby _
             when MemberSettings.isNostream(settings) -> {
                 restoreCommand.ifPresent(command -> values.put("restore_command", command));
-                // Each attempt starts pgBackRest.
+                // A long interval, because each attempt starts pgBackRest.
                 values.put(
                         "wal_retrieve_retry_interval",
                         parameters.values().getOrDefault("wal_retrieve_retry_interval", "5s"));

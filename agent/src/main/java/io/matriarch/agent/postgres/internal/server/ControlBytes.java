@@ -107,8 +107,9 @@ public final class ControlBytes {
     }
 
     /**
-     * Where the checksum lies on a 64-bit machine, by layout: 1300 is PostgreSQL 13 to 16. The fields that are read have the same place in all of
-     * them: 17 has put wal_level into padding, and 18 has added default_char_signedness behind them.
+     * The offset of the checksum on a 64-bit machine, by layout: 1300 is PostgreSQL 13 to 16. The fields that are read
+     * have the same place in all of them: 17 has put wal_level into padding, and 18 has added default_char_signedness
+     * behind them.
      */
     private static OptionalInt checksumOffset(int layout) {
         return switch (layout) {

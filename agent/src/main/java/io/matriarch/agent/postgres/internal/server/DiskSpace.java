@@ -11,7 +11,7 @@ public final class DiskSpace {
 
     private DiskSpace() {}
 
-    /** Of the file system that {@code directory} is on, links followed. */
+    /** The space of the file system that {@code directory} is on, links followed. */
     public static Optional<Disk> at(Path directory) {
         // For a FileStore Java reads the whole mount table, so one is used only to tell a full disk from a failure.
         var file = directory.toFile();

@@ -40,7 +40,7 @@ public record InheritedConfiguration(SortedMap<String, String> parameters, Strin
             "restart_after_crash",
             "synchronous_standby_names");
 
-    /** Empty for a server of a cluster that Matriarch has built. */
+    /** Empty for a server of a cluster that Matriarch has created. */
     public static Optional<InheritedConfiguration> of(Home home) throws IOException {
         for (var directory : List.of(directory(home), home.data().resolve(IN_DATA_DIRECTORY))) {
             if (Files.exists(directory.resolve(SETTINGS))) {
@@ -76,7 +76,10 @@ public record InheritedConfiguration(SortedMap<String, String> parameters, Strin
         }
     }
 
-    /** All that was captured. Of what ALTER SYSTEM had set, only what {@link io.matriarch.agent.postgres.internal.parameter.AutoConfiguration} is going to take out of its file. */
+    /**
+     * All captured parameters. Of those that ALTER SYSTEM had set, only the ones that the agent is going to remove from
+     * postgresql.auto.conf.
+     */
     public static SortedMap<String, String> captured(Path directory) throws IOException {
         var values = Configuration.valuesIn(ServerFiles.text(directory.resolve(SETTINGS)));
         var altered = Configuration.valuesIn(ServerFiles.text(directory.resolve(ALTERED)));
@@ -97,7 +100,7 @@ public record InheritedConfiguration(SortedMap<String, String> parameters, Strin
         return new InheritedConfiguration(parameters, IncludedNames.inlined(hostBased, hbaFile), identities);
     }
 
-    /** For clones, and so without this host's addresses and paths. */
+    /** Stores a copy in the data directory for clones, without this host's addresses and paths. */
     public void copyInto(Path data, ServerFiles files) throws IOException {
         var directory = data.resolve(IN_DATA_DIRECTORY);
         var shared = new TreeMap<>(parameters);

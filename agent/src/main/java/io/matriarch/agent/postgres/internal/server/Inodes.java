@@ -32,7 +32,7 @@ public record Inodes(long free, long total) {
         }
     }
 
-    /** Those that a copy may use without bringing the disk near its first limit. */
+    /** The inodes that a copy may use without bringing the disk near its first limit. */
     public long spare() {
         return free - total / 20;
     }

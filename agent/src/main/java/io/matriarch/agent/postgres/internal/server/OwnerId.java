@@ -33,7 +33,7 @@ public record OwnerId(Home home, ServerFiles files) {
         return home.directory().resolve("owner-id.deleted");
     }
 
-    /** The data are deleted, so the next ones may be another cluster's. */
+    /** Called when the data are deleted, because the next ones may be another cluster's. */
     public void retire() throws IOException {
         if (Files.exists(file())) {
             files.rename(file(), ofDeletedData());
@@ -63,7 +63,7 @@ public record OwnerId(Home home, ServerFiles files) {
         }
     }
 
-    /** The data that this host is about to get are a copy of another cluster's. */
+    /** Creates a new ID, because this host is about to get a copy of another cluster's data. */
     public void renew() throws IOException {
         set(new RandomIds().next().value());
     }

@@ -112,8 +112,8 @@ public final class Postmaster {
     }
 
     /**
-     * Lock files of a dead postmaster. PostgreSQL removes them too, but not when their process id is in use again, nor while
-     * the dead process still waits to be reaped. That no process is left has been checked.
+     * Deletes the lock file of a dead postmaster. PostgreSQL does so too, but not if its process ID was reused, nor
+     * while the dead process is a zombie. The caller has checked that no process is left.
      */
     private void forgetPredecessor() throws IOException {
         Files.deleteIfExists(data.resolve("postmaster.pid"));
@@ -136,7 +136,7 @@ public final class Postmaster {
     }
 
     private Process launch(Programs programs, boolean inEnglish) throws IOException {
-        // The working directory marks it as ours from its first moment on.
+        // The working directory identifies it as this server's process from the start.
         var builder = new ProcessBuilder(account.command(List.of(
                         programs.of("postgres").toString(),
                         "-D",

@@ -79,7 +79,7 @@ public final class ProgramRunner {
         return new ProgramRunner(account, workingDirectory, SHORT_OUTPUT);
     }
 
-    /** Runs it, and kills it after {@code patience}. */
+    /** Runs it, and kills it after {@code timeout}. */
     public Ran run(List<String> words, Duration patience) {
         return run(words, Map.of(), patience, line -> {});
     }

@@ -59,7 +59,7 @@ public final class ReplicationLogin {
         }
     }
 
-    /** The current one, until an upstream rejects it. */
+    /** The current password, until an upstream rejects it. */
     public synchronized Secret password(ServerSettings settings) {
         var known = new ArrayList<>(List.of(settings.replicationPassword()));
         settings.passwordChange().map(PasswordChange::otherReplicationPasswords).ifPresent(known::addAll);
@@ -84,7 +84,7 @@ public final class ReplicationLogin {
         write(settings);
     }
 
-    /** A WAL receiver that is starting can then log in nowhere. */
+    /** Empties the file, so that even a WAL receiver that is starting cannot log in. */
     public synchronized void emptyFile() throws IOException {
         isDetached = true;
         files.configure(file, "");

@@ -35,7 +35,7 @@ public record ReplicationSlot(
         boolean failover,
         boolean synced) {
 
-    /** Those of a subscription's initial table copies, which begin anew by themselves. */
+    /** The slots of a subscription's initial table copies, which restart by themselves. */
     private static final Pattern TABLE_SYNC = Pattern.compile("pg_\\d+_sync_\\d+_\\d+");
 
     private static final String QUERY = """

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** Creates and replaces a server's files and directories. They belong to its account, and no other can read them. */
 public final class ServerFiles {
 
-    /** Of {@code sun_path}, less the NUL. */
+    /** The size of {@code sun_path}, less the NUL. */
     private static final int LONGEST_SOCKET_PATH = 107;
 
     private final OsAccount account;

@@ -15,7 +15,7 @@ public final class ServerProcesses {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(5);
 
-    /** Of postmaster.pid. */
+    /** The line of postmaster.pid that has the server's status. */
     private static final int STATUS_LINE = 8;
 
     public static final Path PROC = Path.of("/proc");
@@ -65,7 +65,7 @@ public final class ServerProcesses {
         return endReceivers(childrenOf(postmaster)) && endReceivers(all());
     }
 
-    /** Whether there was none. */
+    /** Sends SIGTERM to the WAL receivers among them, and returns whether there was none. */
     private static boolean endReceivers(List<Processes.Stat> some) {
         var receivers = some.stream()
                 .filter(process -> title(process.pid()).contains(": walreceiver"))

@@ -29,7 +29,7 @@ public record ServerTls(ServerSettings settings, Path secrets) {
 
     private static final String MARK = "matriarch.tls";
 
-    /** An SQL expression for {@link #report}. It shows what is in force, whoever has set it, ALTER SYSTEM included. */
+    /** An SQL expression for {@link #report}. It shows the values in force, including those of ALTER SYSTEM. */
     public static final String LOADED = """
             concat_ws(' ', current_setting('%s', true), current_setting('ssl'),
                       (current_setting('ssl_cert_file') LIKE '%%/secrets/%s')::text)""".formatted(MARK, IDENTITY);

@@ -55,7 +55,7 @@ public final class Shutdown {
 
     /**
      * @param hasSuccessorToArchive false before a major upgrade: a copy that is cut short could not be repeated in time
-     * @param awaitsLinking while it holds, a standby gets {@link #RESTARTPOINT_GRACE} beyond {@code patience} to flush its buffers
+     * @param awaitsLinking while it holds, a standby gets {@link #RESTARTPOINT_GRACE} beyond {@code timeout} to flush its buffers
      */
     public Outcome within(
             Duration patience, boolean successorWaits, boolean hasSuccessorToArchive, BooleanSupplier awaitsLinking) {

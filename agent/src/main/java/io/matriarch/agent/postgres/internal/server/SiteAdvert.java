@@ -19,11 +19,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a server shows the other site, in a parameter of its own. So a site needs no port, password or certificate besides those of replication.
+ * What a server shows the other site, in a parameter of its own. So a site needs no port, password or certificate
+ * besides those of replication.
  *
  * @param peer the cluster that it takes for the other site
  * @param clients a digest of what its pooler serves; absent if it forwards no clients
- * @param traits absent from 0.3.0
+ * @param traits absent if the other site runs 0.3.0 or older
  */
 @Withers
 public record SiteAdvert(

@@ -111,7 +111,7 @@ public final class Sql implements AutoCloseable {
                     fallbacks);
         }
 
-        /** The same into a database, for its catalog. */
+        /** The same in another database, for its catalog. */
         public static Target catalogOf(Home home, ServerSettings settings, String database) {
             return local(
                     home,
@@ -213,7 +213,12 @@ public final class Sql implements AutoCloseable {
             return this instanceof Value<T>(var value) ? Optional.of(value) : Optional.empty();
         }
 
-        /** Why there is no value, in words. */
+        /** The value, or an exception with the {@link #problem}. */
+        default T orThrow() throws IOException {
+            return toOptional().orElseThrow(() -> new IOException(problem()));
+        }
+
+        /** Why there is no value, for a message. */
         default String problem() {
             return switch (this) {
                 case Value<T> value -> "";
@@ -252,8 +257,7 @@ public final class Sql implements AutoCloseable {
 
     /** The first column of what a statement returns, without nulls. */
     public List<String> values(Duration patience, String text) throws IOException {
-        var answer = ask(patience, connection -> values(connection, text));
-        return answer.toOptional().orElseThrow(() -> new IOException(answer.problem()));
+        return ask(patience, connection -> values(connection, text)).orThrow();
     }
 
     public static List<String> values(Connection connection, String text) throws SQLException {

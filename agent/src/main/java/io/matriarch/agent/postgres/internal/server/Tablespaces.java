@@ -23,7 +23,10 @@ public final class Tablespaces {
     /** pg_rewind copies all else in a location to the standbys. Earlier versions used no prefix. */
     private static final String NOT_COPIED = "pgsql_tmp";
 
-    /** After the name of a data directory, the marker of a rewind that has not ended. Its tablespaces may still be isolated. */
+    /**
+     * The suffix of the marker beside a data directory whose rewind has not ended. Its tablespaces may still be
+     * isolated.
+     */
     public static final String REWINDING = ".rewinding";
 
     /** Held during a rewind. A restore may begin beside it. */

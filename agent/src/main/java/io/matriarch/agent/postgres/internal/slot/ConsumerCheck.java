@@ -48,7 +48,7 @@ final class ConsumerCheck {
     /** What the last promotion can have done to consumers. */
     private enum Promotion {
         LOSES_NOTHING,
-        /** It keeps what the synchronous set had. */
+        /** The promotion keeps all WAL that the synchronous standbys had. */
         KEEPS_WHAT_IS_HELD,
         MAY_LOSE
     }

@@ -28,7 +28,7 @@ record FirstRequest(Lsn confirmed, long sent, boolean wasFlagged, Optional<Insta
      */
     private static final Duration NO_ROOM_FOR_A_SESSION = Duration.ofMillis(200);
 
-    /** The same where no transaction has been decoded at all. */
+    /** The same if no transaction has been decoded at all. */
     private static final Duration NO_ROOM_FOR_AN_IDLE_SESSION = Duration.ofSeconds(2);
 
     sealed interface Verdict {

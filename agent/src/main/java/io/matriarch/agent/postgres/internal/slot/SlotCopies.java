@@ -75,7 +75,7 @@ public final class SlotCopies implements AutoCloseable {
 
     private final SortedMap<String, Deadline> flagDue = new TreeMap<>();
 
-    /** Since the server was started, feedback has had time to arrive. */
+    /** By then, feedback has had time to arrive since the server's start. */
     private final Deadline feedbackDue;
 
     public SlotCopies(Home home, ServerSettings settings, Upstream upstream, SlotLedger ledger, Ticker ticker) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 /** What is wrong with a replication slot, and the cure. The messages have rounded figures, so that they seldom change. */
 final class SlotHealth {
 
-    /** As in the alert SlotKeepsWal. */
+    /** The same threshold as in the alert SlotKeepsWal. */
     private static final long MUCH_WAL = 2L << 30;
 
     private static final long OLD_WITHOUT_CONSUMER = 1_000_000;

@@ -30,8 +30,9 @@ public final class SlotLedger {
     }
 
     /**
-     * The primary has these. Where they are the first that this instance hears of while its server runs, it was started by a version that kept
-     * no copies, and an upgrade restarts no server: loading them is deferred to the next start.
+     * Records the primary's slots. If they are the first that this instance records while its server runs, a version
+     * without slot copies has started that server. An upgrade restarts no server, so loading them is deferred to the
+     * next start.
      */
     public synchronized void add(Collection<String> ofPrimary) throws IOException {
         load();

@@ -43,7 +43,7 @@ public final class SlotWatch implements AutoCloseable {
 
         boolean isRunning();
 
-        /** False in a pause with hands off. */
+        /** False in a hands-off pause. */
         boolean mayChangeSlots();
 
         /** Whether the slot is a standby's copy, which the agent replaces by itself. */

@@ -14,7 +14,7 @@ enum WalPlace {
     COMMITTED,
     /** A record of such a transaction begins there. */
     UNCOMMITTED,
-    /** It is in the middle of a record, so this server has never told that position. */
+    /** It is in the middle of a record, so this server has never reported that position. */
     INSIDE_A_RECORD,
     UNREADABLE;
 
@@ -65,7 +65,10 @@ enum WalPlace {
                 .orElse(UNREADABLE);
     }
 
-    /** Of the record that begins at that offset of a page, or 0 for none; empty in the middle of a record. See xlog_internal.h. */
+    /**
+     * The transaction ID of the record that begins at that offset of a page, or 0 for none; empty in the middle of a
+     * record. See xlog_internal.h.
+     */
     private static Optional<Long> transactionAt(ByteBuffer page, int offset) {
         var flags = page.getShort(2);
         var header = (flags & HAS_LONG_HEADER) == 0 ? SHORT_HEADER_BYTES : LONG_HEADER_BYTES;

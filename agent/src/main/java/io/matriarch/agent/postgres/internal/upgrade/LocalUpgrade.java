@@ -323,7 +323,7 @@ public final class LocalUpgrade implements UpgradeSteps {
             directories.retireData();
             var fresh = directories.fresh();
             files.directory(fresh);
-            // By it a half-made directory is deleted together with its files in tablespaces.
+            // PG_VERSION lets a half-made directory be deleted together with its files in tablespaces.
             files.write(fresh.resolve("PG_VERSION"), order.to() + "\n");
             var wal = new WalVolume(home.data(), files)
                     .create(settings, order.upgrade().value());

@@ -26,7 +26,10 @@ public record RelationFork(Path first, int blockBytes) {
         return blocks;
     }
 
-    /** Without the unused pages at the end. Extending a relation writes no WAL, so sound members differ in those. */
+    /**
+     * The blocks without the unused pages at the end. Extending a relation writes no WAL, so sound members differ in
+     * those.
+     */
     public long usedBlocks() throws IOException {
         var used = 0L;
         for (var segment = segments() - 1; segment >= 0; segment--) {

@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres.internal.upgrade;
 import java.io.IOException;
 import java.util.List;
 
-/** The output of pg_controldata under {@code LC_ALL=C}, for the fields that a major upgrade needs beyond {@link io.matriarch.agent.postgres.internal.server.ControlFile}. */
+/** The output of pg_controldata under {@code LC_ALL=C}, for the fields that only a major upgrade needs. */
 public record UpgradeControlData(String output) {
 
     private static final String BLOCK_SIZE = "Database block size";

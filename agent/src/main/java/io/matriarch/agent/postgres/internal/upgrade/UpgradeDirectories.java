@@ -105,7 +105,7 @@ public final class UpgradeDirectories {
         return DataLayout.majorVersion(data).equals(Optional.of(major));
     }
 
-    /** Programs of an agent that was killed, and the servers that they have started. */
+    /** Kills the programs of an agent that was killed, and the servers that they have started. */
     void endPrograms() throws IOException {
         for (var directory : List.of(work(), old(), fresh(), scratch())) {
             if (Files.exists(directory) && !new ServerProcesses(directory, waiting).killAll(KILL_TIMEOUT)) {
@@ -119,7 +119,7 @@ public final class UpgradeDirectories {
         return work().resolve("archive.sh");
     }
 
-    /** What such a command leaves behind would count as a running server, and block an undo. */
+    /** Kills what such a command has left behind, which would count as a running server and block an undo. */
     void endArchiving() throws IOException {
         var processes = new ServerProcesses(data, waiting);
         if (Files.exists(archiveScript()) && processes.postmaster().isEmpty() && processes.killAll(KILL_TIMEOUT)) {
@@ -150,7 +150,10 @@ public final class UpgradeDirectories {
         Files.deleteIfExists(old().resolve("postmaster.pid"));
     }
 
-    /** Configuration, certificates, logs and whatever else is kept in the data directory beside PostgreSQL's own files. */
+    /**
+     * Carries over configuration, certificates, logs and all other files in the data directory that are not
+     * PostgreSQL's own.
+     */
     public void carryOverFiles() throws IOException {
         try (var entries = Files.newDirectoryStream(old())) {
             for (var entry : entries) {
@@ -258,7 +261,7 @@ public final class UpgradeDirectories {
         }
     }
 
-    /** Under the name that is deleted once the clone streams. */
+    /** Renames the data directory to the name that is deleted once the clone streams. */
     void discardData() throws IOException {
         files.rename(data, data.resolveSibling(data.getFileName() + DataReplacement.REPLACED + upgrade));
     }

@@ -29,7 +29,7 @@ final class UpgradeErrors {
 
     private UpgradeErrors() {}
 
-    /** Of a program's standard error. What follows a server's first error may be the text of a statement. */
+    /** Condenses a program's standard error. What follows a server's first error may be the text of a statement. */
     static String ofProgram(String errors) {
         var messages = new StringBuilder();
         for (var line : errors.lines().toList()) {
@@ -46,7 +46,7 @@ final class UpgradeErrors {
         return brief(messages.isEmpty() ? errors : messages.toString());
     }
 
-    /** Of the text of a server's error. */
+    /** Condenses the text of a server's error. */
     static String message(String text) {
         var line = text.lines().findFirst().orElse("");
         return Redaction.of(QUOTATION

@@ -24,10 +24,10 @@ import java.util.stream.Stream;
 /** Runs PostgreSQL's programs for one major upgrade. A program that fails is an {@link IOException} with the end of its output. */
 final class UpgradePrograms {
 
-    /** Of servers that accept no TCP connections: it only names their socket. */
+    /** The port of servers that accept no TCP connections; it only names their socket. */
     static final int PORT = 50432;
 
-    /** Without any progress. A program shows none while its server runs one statement. */
+    /** The limit without any progress. A program shows none while its server runs one statement. */
     private static final Duration LONGEST = Duration.ofHours(24);
 
     private static final int REPORTED_LINES = 40;
@@ -104,20 +104,20 @@ final class UpgradePrograms {
                 .collect(Collectors.toMap(fields -> fields[0], fields -> fields[4]));
     }
 
-    /** By the configuration files of the old server, which need not run. */
+    /** Reads a parameter from the configuration files of the old server, which need not run. */
     String oldParameter(String name) throws IOException {
         return output(
                 List.of(old.of("postgres").toString(), "-D", directories.data().toString(), "-C", name));
     }
 
-    /** Against the running server, which listens on {@code port}. */
+    /** Runs {@code pg_upgrade --check} against the running server, which listens on {@code port}. */
     void check(int port) throws IOException {
         pgUpgrade(
                 directories.data(),
                 List.of("--check", "--old-port=" + port, "--new-port=" + (port == PORT ? PORT + 1 : PORT)));
     }
 
-    /** As pg_upgrade starts it, in binary upgrade mode and on a private socket. */
+    /** Starts the old server as pg_upgrade does, in binary upgrade mode and on a private socket. */
     void startOld() throws IOException {
         Files.writeString(directories.work().resolve("pg_hba.conf"), "local all all trust\n");
         Files.writeString(directories.work().resolve("pg_ident.conf"), "");
@@ -232,7 +232,7 @@ final class UpgradePrograms {
         output(words);
     }
 
-    /** Of a data directory of either version. */
+    /** Reads pg_control of a data directory of either version. */
     ControlFile control(Path data) throws IOException {
         var direct = ControlBytes.read(data.resolve("global/pg_control"));
         if (direct.isPresent()) {
@@ -247,12 +247,12 @@ final class UpgradePrograms {
         }
     }
 
-    /** Of a data directory of the old version. */
+    /** Runs pg_controldata on a data directory of the old version. */
     UpgradeControlData controlData(Path data) throws IOException {
         return new UpgradeControlData(output(List.of(old.of("pg_controldata").toString(), data.toString())));
     }
 
-    /** A program of the new version. */
+    /** Runs a program of the new version. */
     void run(String program, List<String> arguments) throws IOException {
         output(Stream.concat(Stream.of(fresh.of(program).toString()), arguments.stream())
                 .toList());

@@ -98,7 +98,7 @@ final class UpgradeRehearsal {
         }
     }
 
-    /** On the primary. */
+    /** The dry run, on the primary. */
     StepResult rehearse(Path serverSockets, String stamp, List<String> trusted) throws IOException {
         directories.endPrograms();
         directories.delete(directories.fresh());

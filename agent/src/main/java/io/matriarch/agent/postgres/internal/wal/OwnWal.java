@@ -191,7 +191,7 @@ public final class OwnWal {
         });
     }
 
-    /** Looks near the last known position, and so finds the end also beyond unreadable records. */
+    /** Searches near the last known position, and so finds the end also beyond unreadable records. */
     private Optional<Lsn> lastRecord(ControlFile control, Lsn seen, Duration patience) throws IOException {
         var timeline = WalFiles.newestOnDisk(data, control.timeline());
         var had = mark.of(control.system())

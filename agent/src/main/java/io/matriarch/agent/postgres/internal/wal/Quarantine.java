@@ -93,8 +93,8 @@ public final class Quarantine {
     }
 
     /**
-     * To be called after each {@link #AGE_STEP}: counts it for all that was put here, and deletes what has outlived {@code retention}. The
-     * wall clock has no say, because it can jump by years.
+     * To be called after each {@link #AGE_STEP}: adds it to the age of all quarantined WAL, and deletes what is older
+     * than {@code retention}. The wall clock is not used, because it can jump by years.
      */
     public void age(Duration retention) {
         try (var entries = Files.newDirectoryStream(directory, "[0-9]*T[0-9]*Z-tl*")) {

@@ -4,7 +4,10 @@ import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/** PostgreSQL tells a WAL receiver's silence by the wall clock. This keeps that figure within what the monotonic clock allows. For one thread. */
+/**
+ * PostgreSQL measures a WAL receiver's silence by the wall clock. This bounds that figure by the monotonic clock. For
+ * one thread.
+ */
 public final class ReceiverSilence {
 
     private final Ticker ticker;

@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * pg_rewind, with a marker beside the data directory that stays when it was interrupted: such a directory is no longer of use.
+ * Runs pg_rewind, with a marker beside the data directory that stays after an interruption: such a directory is
+ * unusable.
  *
  * @see <a href="https://www.postgresql.org/docs/15/app-pgrewind.html">pg_rewind</a>
  */
@@ -52,9 +53,10 @@ public final class Rewind {
     }
 
     /**
-     * TimedOut, and the data directory as it was, where the leader became unreachable before anything was changed.
+     * Returns TimedOut, with the data directory unchanged, if the upstream became unreachable before anything was
+     * changed.
      *
-     * @param connection to a database of the leader, in libpq's form, without a password
+     * @param connection to a database of the upstream, in libpq's form, without a password
      * @param restores whether the target has a restore_command for WAL that it has removed
      * @param launcher of a {@link RewindFilter}, or empty
      */

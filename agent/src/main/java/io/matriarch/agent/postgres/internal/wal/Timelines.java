@@ -22,7 +22,7 @@ public final class Timelines {
                 .map(Timeline::new);
     }
 
-    /** Whether the way to the current timeline leads past that position of another, or of itself. */
+    /** Whether that position of {@code timeline} is part of the history of the current timeline. */
     public static boolean passes(TimelineHistory history, Timeline timeline, Lsn position) {
         return timeline.equals(history.current())
                 || history.ancestors().stream()
@@ -39,7 +39,7 @@ public final class Timelines {
                 .orElse(history.current());
     }
 
-    /** The text of the history file of {@code timeline}; empty for a number that is not on the way to the current one. */
+    /** The text of the history file of {@code timeline}; empty for a number that is not in that history. */
     public static String textOf(TimelineHistory history, Timeline timeline) {
         if (!timeline.equals(history.current())
                 && history.ancestors().stream()

@@ -80,7 +80,7 @@ public final class WalCommits implements WalRecords.Visitor {
                 && message.slice(MESSAGE_PREFIX, length).equals(HEARTBEAT_PREFIX);
     }
 
-    /** Of a record without block references; empty for any other. */
+    /** The main data of a record without block references; empty for any other. */
     private static ByteBuffer mainData(ByteBuffer body) {
         var at = 0;
         while (at < body.limit()) {

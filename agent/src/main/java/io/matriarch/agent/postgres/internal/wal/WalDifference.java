@@ -83,7 +83,7 @@ public record WalDifference(Home home, WalPiece ours, ByteBuffer theirs, long se
         return first.isEmpty() ? Optional.empty() : new WalRecords(pages).checksumAt(first.get(), position);
     }
 
-    /** The nearest that is the first of its page, in the same segment. */
+    /** The nearest earlier record that is the first of its page, in the same segment. */
     private Optional<Long> recordBefore(long position, WalPages pages) throws IOException {
         for (var at = position; at >= position / segmentBytes * segmentBytes; at -= WalEnd.PAGE_BYTES) {
             var first = pages.at(at).flatMap(WalPages.Page::firstRecord).filter(record -> record <= position);

@@ -166,7 +166,10 @@ public final class WalRecords {
         return previous < 0 ? before < start : before == previous;
     }
 
-    /** The first record that begins on the page of {@code start}, or on a later one when that is all of a record before; -1 for none. */
+    /**
+     * The first record that begins on the page of {@code start}, or on a later page if that one only continues a
+     * record; -1 for none.
+     */
     private long firstNear(long start) throws IOException {
         for (var page = pages.at(start);
                 page.isPresent();

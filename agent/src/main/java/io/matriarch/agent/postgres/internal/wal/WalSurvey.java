@@ -45,7 +45,7 @@ public record WalSurvey(
         return isKnownFormat ? whyUnreadable() : Optional.empty();
     }
 
-    /** Whether all of it was read. In an unknown format, WAL can be neither that nor damaged. */
+    /** Whether all of it was read. WAL in an unknown format can be neither whole nor damaged. */
     public boolean isWhole() {
         return whyUnreadable().isEmpty();
     }

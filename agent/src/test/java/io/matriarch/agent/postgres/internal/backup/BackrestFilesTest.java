@@ -51,7 +51,7 @@ class BackrestFilesTest {
                 new TreeMap<>(),
                 secrets,
                 new TreeMap<>(),
-                Optional.empty());
+                Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     @Test

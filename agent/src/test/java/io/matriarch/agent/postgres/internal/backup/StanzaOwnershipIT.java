@@ -359,7 +359,7 @@ class StanzaOwnershipIT {
                 old.rolePasswords(),
                 old.backupSecrets(),
                 old.baselines(),
-                former);
+                former, Optional.empty(), Optional.empty());
     }
 
     private Herd herd(int size, ClusterSettings declared) {
