@@ -137,7 +137,7 @@ public final class ClusterReactions {
     private Reaction react() {
         if (state.change().isPresent()) {
             var progress =
-                    new ChangeProgress(state, seen, now).react(state.change().get());
+                    ChangeProgress.of(state, seen, now, state.change().get()).react();
             return progress.events().isEmpty()
                     ? standbysBeforeSwitchover().map(Reaction::of).orElseGet(() -> withTasks(progress))
                     : withSuspicion(progress);

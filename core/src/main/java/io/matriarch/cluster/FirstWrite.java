@@ -75,9 +75,9 @@ final class FirstWrite {
                 failover.to(),
                 timeline,
                 List.of(
-                        ChangeProgress.phase(Phase.DETECT, failover.failedAt(), failover.suspectedAt()),
-                        ChangeProgress.phase(Phase.FENCE, failover.suspectedAt(), failover.startedAt()),
-                        ChangeProgress.phase(Phase.PROMOTE, failover.startedAt(), now)),
+                        CandidateProgress.phase(Phase.DETECT, failover.failedAt(), failover.suspectedAt()),
+                        CandidateProgress.phase(Phase.FENCE, failover.suspectedAt(), failover.startedAt()),
+                        CandidateProgress.phase(Phase.PROMOTE, failover.startedAt(), now)),
                 now);
     }
 }

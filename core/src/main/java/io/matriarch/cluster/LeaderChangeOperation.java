@@ -78,7 +78,7 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
     }
 
     private Instant deadline() {
-        return new ChangeProgress(context.state(), context.seen(), context.now()).deadline(change);
+        return ChangeProgress.of(context.state(), context.seen(), context.now(), change).deadline();
     }
 
     private Progress phase(String name, String waitsFor) {

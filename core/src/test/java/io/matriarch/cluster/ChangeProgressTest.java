@@ -136,13 +136,12 @@ class ChangeProgressTest {
 
     @Test
     void whoDecidesAFailoverDoesNotThinkBetterOfItBecauseAnotherHasMoreByThen() {
-        var reaction = new ChangeProgress(
+        var reaction = ChangeProgress.of(
                         scene.state(),
                         scene.unawareStandbyAt(2, "0/3000500")
                                 .unawareStandbyAt(3, "0/3000900")
                                 .seen(),
-                        scene.now())
-                .react(scene.state().change().orElseThrow());
+                        scene.now(), scene.state().change().orElseThrow()).react();
         assertThat(reaction.events()).isEmpty();
     }
 
@@ -155,8 +154,7 @@ class ChangeProgressTest {
     }
 
     private List<ClusterEvent> judged(Instant now) {
-        return new ChangeProgress(scene.state(), seen, now)
-                .react(scene.state().change().orElseThrow())
+        return ChangeProgress.of(scene.state(), seen, now, scene.state().change().orElseThrow()).react()
                 .events();
     }
 

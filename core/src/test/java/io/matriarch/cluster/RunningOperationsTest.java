@@ -103,11 +103,10 @@ final class RunningOperationsTest {
                 .progress()
                 .deadline();
 
-        assertThat(new ChangeProgress(state, seen, shown.minusMillis(1))
-                        .react(change)
+        assertThat(ChangeProgress.of(state, seen, shown.minusMillis(1), change).react()
                         .events())
                 .isEmpty();
-        assertThat(new ChangeProgress(state, seen, shown).react(change).events())
+        assertThat(ChangeProgress.of(state, seen, shown, change).react().events())
                 .singleElement()
                 .isInstanceOfSatisfying(
                         SwitchoverAbandoned.class,
