@@ -43,7 +43,7 @@ final class CandidateProgress {
     }
 
     /** The timeline that the candidate writes; empty until it is promoted. */
-    Optional<Timeline> timelineUnder() {
+    Optional<Timeline> promotedTimeline() {
         return leading()
                 .flatMap(report -> report.postgres().timeline())
                 .or(() -> hasLedUnheard() ? Optional.of(newestTimeline()) : Optional.empty());
@@ -90,6 +90,11 @@ final class CandidateProgress {
         }
         return Optional.of("%s did not become leader within %d s: %s"
                 .formatted(candidate, promotionTimeout().toSeconds(), obstacle(node)));
+    }
+
+    /** The time without an orchestrator does not count. */
+    Instant phaseStart() {
+        return later(change.lastStepAt(), seen.startedAt());
     }
 
     Instant promotionDeadline(Instant since) {

@@ -1,7 +1,7 @@
 package io.matriarch.cluster;
 
-import io.matriarch.cluster.internal.common.OwnAccord;
-import io.matriarch.failover.Observations;
+import io.matriarch.cluster.internal.CommandDecider;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -9,7 +9,6 @@ import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.SwitchoverStarted;
-import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.ClosedPrimary;
 import io.matriarch.protocol.internal.condition.Condition;
@@ -31,8 +30,10 @@ final class ClosedPrimarySwitchover {
 
     private ClosedPrimarySwitchover() {}
 
-    static List<ClusterEvent> events(
-            ClusterState state, Leadership leader, Observations seen, Instant now, IdGenerator ids) {
+    static List<ClusterEvent> events(DecisionContext context, CommandDecider decider, Leadership leader) {
+        var state = context.state();
+        var seen = context.seen();
+        var now = context.now();
         var witnesses = new TreeMap<InstanceId, ClosedPrimary>();
         for (var id : state.instances().keySet()) {
             var report = seen.node(id).word().filter(word -> streamsFrom(state, leader, word));
@@ -53,7 +54,7 @@ final class ClosedPrimarySwitchover {
         var why = ClosedPrimary.REASON + leader.instance();
         return Stream.concat(
                         Stream.of(Optional.<InstanceId>empty()), open.stream().map(Optional::of))
-                .map(to -> OwnAccord.decide(state, new ClusterCommand.Switchover(to), why, seen, now, ids))
+                .map(to -> decider.decideAutomatic(context, new ClusterCommand.Switchover(to), why))
                 .map(decision ->
                         decision instanceof Decision.Accepted accepted ? accepted.events() : List.<ClusterEvent>of())
                 .filter(events -> events.stream()

@@ -1,6 +1,9 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation;
+import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.backup.StanzaTakeover;
 import io.matriarch.cluster.internal.command.ApplyDecider;
 import io.matriarch.cluster.internal.command.LeaderDecider;
@@ -30,16 +33,37 @@ import io.matriarch.protocol.internal.host.Standing;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** What each command of an operator leads to. Pure: whatever it answers, nothing has happened yet. */
 public final class ClusterDecider {
 
+    /** What features are given to ask for the answers of other features. */
+    public static final CommandDecider RULES = new CommandDecider() {
+        @Override
+        public Decision decide(DecisionContext context, ClusterCommand command) {
+            return ClusterDecider.decide(context.state(), command, context.seen(), context.now(), context.ids());
+        }
+
+        @Override
+        public Optional<Refusal> refusal(DecisionContext context, Requested requested, Predicate<Operation> counts) {
+            return CommandAdmission.refusal(context, requested, counts);
+        }
+
+        @Override
+        public List<Operation> meantBy(DecisionContext context, ClusterCommand.Abort abort) {
+            return RunningOperations.meantBy(abort, context);
+        }
+    };
+
+    private final DecisionContext context;
     private final ClusterState state;
     private final Observations seen;
     private final Instant now;
     private final IdGenerator ids;
 
     private ClusterDecider(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+        this.context = new DecisionContext(state, seen, now, ids);
         this.state = state;
         this.seen = seen;
         this.now = now;
@@ -51,11 +75,16 @@ public final class ClusterDecider {
             ClusterState state, ClusterCommand command, Observations seen, Instant now, IdGenerator ids) {
         return switch (new ClusterDecider(state, seen, now, ids).admit(command)) {
             case Decision.Accepted(var operation, var events) ->
-                Guards.refusal(DecisionContext.preview(state, seen, now), command, events)
+                Guards.refusal(RULES, DecisionContext.preview(state, seen, now), command, events)
                         .map(ClusterDecider::refused)
                         .orElseGet(() -> new Decision.Accepted(operation, FirstWrite.superseding(state, events, now)));
             case Decision.Refused refused -> refused;
         };
+    }
+
+    /** The answer to a command that needs no observations, such as {@code adopt} and {@code release}. */
+    public static Decision decideUnobserved(ClusterState state, ClusterCommand command, Instant now, IdGenerator ids) {
+        return decide(state, command, Observations.none(now), now, ids);
     }
 
     private Decision admit(ClusterCommand command) {
@@ -74,7 +103,6 @@ public final class ClusterDecider {
         if (target.isPresent() && state.instance(target.get()).isEmpty()) {
             return refused(new Refusal.NoSuchInstance(state.name(), target.get()));
         }
-        var context = new DecisionContext(state, seen, now, ids);
         return CommandAdmission.decide(
                 context,
                 command,
@@ -121,7 +149,7 @@ public final class ClusterDecider {
             case ClusterCommand.Apply c -> new ApplyDecider(state, seen, now, ids).converge(c.spec());
             case ClusterCommand.AddInstance c -> new ApplyDecider(state, seen, now, ids).add(c.instance());
             case ClusterCommand.RemoveInstance c ->
-                new HostDecider(new DecisionContext(state, seen, now, ids), c.instance())
+                new HostDecider(context, RULES, c.instance())
                         .underMaintenance()
                         .orElseGet(() -> tasks().removeInstance(c));
             case ClusterCommand.RemoveCluster c -> tasks().removeCluster(c);
@@ -146,23 +174,23 @@ public final class ClusterDecider {
                         ? accepted(new ClusterResumed(now))
                         : refused(new Refusal.NothingToDo("cluster %s is not paused".formatted(state.name())));
             case ClusterCommand.Restart c -> tasks().startTask(c.instance(), TaskKind.RESTART);
-            case ClusterCommand.Maintain c -> Scheduling.decide(state, c, seen, now, ids);
+            case ClusterCommand.Maintain c -> new Scheduling(context, RULES).decide(c);
             case ClusterCommand.CancelSchedule c -> Scheduling.cancel(state, c.schedule(), now);
             case ClusterCommand.AbortRestart c -> RestartPlanner.abort(state, now);
             case ClusterCommand.Unsupported c -> accepted(new CommandRefused(c.name(), "unsupported", c.reason(), now));
             case ClusterCommand.Reinit c -> tasks().reinit(c.instance());
-            case ClusterCommand.UpgradeMajor c -> MajorUpgradeDecider.decide(state, c.request(), seen, now, ids);
+            case ClusterCommand.UpgradeMajor c -> MajorUpgradeDecider.decide(context, RULES, c.request());
             case ClusterCommand.Backup c -> StanzaTakeover.of(state, c, tasks().backup(c.type()), now);
             case ClusterCommand.Restore c -> tasks().restore(c);
-            case ClusterCommand.StartJob c -> new JobDecider(new DecisionContext(state, seen, now, ids), c).decide();
+            case ClusterCommand.StartJob c -> new JobDecider(context, c).decide();
             case ClusterCommand.Site c ->
-                new SiteDecider(new DecisionContext(state, seen, now, ids)).decide(c.request());
+                new SiteDecider(context).decide(c.request());
             case ClusterCommand.WithoutTermination c -> Drain.withoutTermination(admit(c.command()), now);
             case ClusterCommand.WithOptions c -> admit(c.command());
             case ClusterCommand.Host c ->
-                new HostDecider(new DecisionContext(state, seen, now, ids), c.instance()).decide(c.request());
+                new HostDecider(context, RULES, c.instance()).decide(c.request());
             case ClusterCommand.Rotate c -> RotationProgress.start(state, seen, now, ids);
-            case ClusterCommand.Abort c -> RunningOperations.abort(new DecisionContext(state, seen, now, ids), c);
+            case ClusterCommand.Abort c -> RunningOperations.abort(context, c);
         };
     }
 

@@ -62,6 +62,7 @@ public final class ClusterReactions {
 
     private static final Duration NEWS_AGAIN_AFTER = Duration.ofMinutes(1);
 
+    private final DecisionContext context;
     private final ClusterState state;
     private final Observations seen;
     private final Instant now;
@@ -71,6 +72,7 @@ public final class ClusterReactions {
 
     private ClusterReactions(ClusterState state, Observations seen, Instant now, IdGenerator ids, boolean byAgent) {
         this.byAgent = byAgent;
+        this.context = new DecisionContext(state, seen, now, ids);
         this.state = state;
         this.seen = seen;
         this.now = now;
@@ -91,7 +93,7 @@ public final class ClusterReactions {
 
     /** Jobs, a rotation and a rollout keep their deadlines while another operation or a lost primary holds up everything else. */
     private Reaction ofOrchestrator() {
-        var reaction = MajorUpgradeProgress.react(state, seen, now, ids)
+        var reaction = MajorUpgradeProgress.react(context, ClusterDecider.RULES)
                 .or(() -> ofSite(state, seen, now, ids, SiteProgress::events))
                 .orElseGet(this::besideSiteSwitch);
         if (!reaction.events().isEmpty()) {
@@ -188,7 +190,7 @@ public final class ClusterReactions {
             return new Reaction(List.of(), new TreeSet<>(List.of(Assessment.Need.LEADER_KEY)));
         }
         return new FoundCluster(state, seen, now).silent().isEmpty()
-                ? AdoptionProgress.bootstrapOf(new DecisionContext(state, seen, now, ids))
+                ? AdoptionProgress.bootstrapOf(context)
                         .map(Reaction::of)
                         .orElseGet(Reaction::none)
                 : Reaction.none();
@@ -225,19 +227,19 @@ public final class ClusterReactions {
             StandbyChoice.event(state, seen, timings, now).ifPresent(events::add);
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
-            events.addAll(RolloutProgress.events(state, leader, seen, now, ids));
+            events.addAll(RolloutProgress.events(context, ClusterDecider.RULES, leader));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
-            events.addAll(Scheduling.events(state, seen, now, ids));
+            events.addAll(new Scheduling(context, ClusterDecider.RULES).events());
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well) {
-            events.addAll(Relief.events(state, leader, seen, now, ids));
+            events.addAll(Relief.events(context, ClusterDecider.RULES, leader));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
-            events.addAll(DamagedPrimary.events(state, leader, seen, now, ids));
+            events.addAll(DamagedPrimary.events(context, ClusterDecider.RULES, leader));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
-            events.addAll(ClosedPrimarySwitchover.events(state, leader, seen, now, ids));
+            events.addAll(ClosedPrimarySwitchover.events(context, ClusterDecider.RULES, leader));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
             RotationProgress.event(state, leader, seen, now).ifPresent(events::add);
@@ -247,7 +249,7 @@ public final class ClusterReactions {
             events.addAll(ConsumerProgress.events(state, seen, now));
         }
         if (events.isEmpty() && !byAgent) {
-            events.addAll(HostProgress.events(new DecisionContext(state, seen, now, ids)));
+            events.addAll(HostProgress.events(context, ClusterDecider.RULES));
         }
         return new Reaction(FirstWrite.superseding(state, events, now), assessed.needs());
     }

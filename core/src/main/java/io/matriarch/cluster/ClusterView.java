@@ -1,6 +1,9 @@
 package io.matriarch.cluster;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.failover.Observations;
+import io.matriarch.failover.RecordedObservations;
 import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.ParameterReport;
@@ -10,6 +13,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ServerVersion;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -85,5 +89,23 @@ public record ClusterView(
         public Row {
             advice = List.copyOf(advice);
         }
+    }
+
+    /** The inputs of a dry run; {@code now} counts only for a view without live inputs. */
+    public DecisionContext context(Instant now) {
+        return context(now, new TreeMap<>());
+    }
+
+    /** The same with the backups that the agents have reported, for a plan. */
+    public DecisionContext contextWithBackups(Instant now) {
+        return context(now, archives);
+    }
+
+    private DecisionContext context(Instant now, SortedMap<InstanceId, ArchiveReport> backups) {
+        return live.map(inputs -> DecisionContext.preview(
+                        state,
+                        RecordedObservations.restore(inputs.observed(), inputs.clients().orElseGet(TreeMap::new), backups),
+                        inputs.at()))
+                .orElseGet(() -> DecisionContext.preview(state, Observations.none(now), now));
     }
 }

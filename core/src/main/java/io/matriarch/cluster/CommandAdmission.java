@@ -67,7 +67,7 @@ final class CommandAdmission {
                 : decision;
     }
 
-    /** See {@link RunningOperations#refusal}. */
+    /** See {@link CommandDecider#refusal}. */
     static Optional<Refusal> refusal(DecisionContext context, Requested requested, Predicate<Operation> counts) {
         return RunningOperations.in(context).stream()
                 .filter(counts)

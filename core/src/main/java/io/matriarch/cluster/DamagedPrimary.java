@@ -1,17 +1,15 @@
 package io.matriarch.cluster;
 
-import io.matriarch.cluster.internal.common.OwnAccord;
-import io.matriarch.failover.Observations;
+import io.matriarch.cluster.internal.CommandDecider;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.SwitchoverStarted;
-import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.IntegrityState;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,8 +23,9 @@ final class DamagedPrimary {
 
     private DamagedPrimary() {}
 
-    static List<ClusterEvent> events(
-            ClusterState state, Leadership leader, Observations seen, Instant now, IdGenerator ids) {
+    static List<ClusterEvent> events(DecisionContext context, CommandDecider decider, Leadership leader) {
+        var state = context.state();
+        var now = context.now();
         var wasPromotedDamaged = damage(state, leader.instance())
                 .filter(found -> found.at().isBefore(leader.since()))
                 .isPresent();
@@ -40,13 +39,9 @@ final class DamagedPrimary {
                 || now.isBefore(leader.since().plus(SETTLED))) {
             return List.of();
         }
-        var decision = OwnAccord.decide(
-                state,
+        var decision = decider.decideAutomatic(context,
                 new ClusterCommand.Switchover(Optional.empty()),
-                leader.instance() + " has damaged pages",
-                seen,
-                now,
-                ids);
+                leader.instance() + " has damaged pages");
         return decision instanceof Decision.Accepted(var _, var events)
                         && events.getLast() instanceof SwitchoverStarted started
                         && damage(state, started.to()).isEmpty()

@@ -69,11 +69,11 @@ final class Directives {
                 .flatMap(checkpoint -> beforeSwitch(new Drain(context, checkpoint.operation(), id)))
                 .or(() -> instance.task()
                         .flatMap(task -> new TaskOperation(context, id, task).drain())
-                        .or(() -> MajorUpgradeProgress.drain(context, id))
+                        .or(() -> MajorUpgradeProgress.drain(context, ClusterDecider.RULES, id))
                         .or(() -> HostProgress.drain(context, instance))
                         .flatMap(Drain::order))
                 .or(() -> AwaitedReplay.in(context)
-                        .filter(_ -> !MajorUpgradeProgress.isHeldUp(context))
+                        .filter(_ -> !MajorUpgradeProgress.isHeldUp(context, ClusterDecider.RULES))
                         .flatMap(replay -> replay.orderFor(id)));
     }
 

@@ -34,7 +34,7 @@ final class FailoverProgress implements ChangeProgress {
 
     @Override
     public Reaction react() {
-        var leads = candidate.timelineUnder();
+        var leads = candidate.promotedTimeline();
         var system = RestoreProgress.systemRestored(state, change, now);
         if (leads.isPresent() && (system.isEmpty() || seen.node(change.to()).isAttached())) {
             var promoted = FirstWrite.promoted(state, seen, change, leads.get(), now);
@@ -45,12 +45,12 @@ final class FailoverProgress implements ChangeProgress {
         if (again.isPresent()) {
             return Reaction.of(again.get());
         }
-        var back = replaced().filter(_ -> change.restored().isEmpty()).filter(leader -> isBack(leader));
+        var back = replaced().filter(_ -> change.restored().isEmpty()).filter(this::isBack);
         return revocationOverrun()
                 .or(() -> Promotion.overtaken(state, seen, change))
                 .or(() -> back.map("%s accepts writes again and has not received the new epoch"::formatted))
                 .or(() -> replaced()
-                        .filter(leader -> hasLedOn(leader))
+                        .filter(this::hasLedOn)
                         .map("%s has restarted in the meantime and may have accepted writes"::formatted))
                 .or(() -> found().outrun())
                 .or(() -> failure.filter(_ -> !Promotion.outlastsItsTimeout(state, seen, change)))
@@ -60,7 +60,7 @@ final class FailoverProgress implements ChangeProgress {
 
     @Override
     public Instant deadline() {
-        return candidate.promotionDeadline(CandidateProgress.later(begunAt(), CandidateProgress.later(change.lastStepAt(), seen.startedAt())));
+        return candidate.promotionDeadline(CandidateProgress.later(begunAt(), candidate.phaseStart()));
     }
 
     @Override

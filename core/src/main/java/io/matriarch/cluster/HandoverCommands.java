@@ -1,7 +1,6 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.handover.HandoverOperation;
-import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -23,11 +22,6 @@ import java.util.Optional;
 public final class HandoverCommands {
 
     private HandoverCommands() {}
-
-    /** Needs no observations, so a dry run asks it too. */
-    public static Decision decide(ClusterState state, ClusterCommand command, Instant now, IdGenerator ids) {
-        return ClusterDecider.decide(state, command, Observations.none(now), now, ids);
-    }
 
     static Decision start(ClusterState state, ClusterCommand command, Instant now, IdGenerator ids) {
         return command instanceof ClusterCommand.Adopt adopt

@@ -106,7 +106,7 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
     public Optional<Ending> force() {
         if (change instanceof LeadershipChange.Bootstrap) {
             return Optional.of(
-                    RemovalOperation.keepingData(context, "the cluster's registration; its files stay on the hosts"));
+                    Endings.removalKeepingData(context, "the cluster's registration; its files stay on the hosts"));
         }
         return Endings.abandoned(change, Ending.BY_OPERATOR, context.now())
                 .filter(_ -> abort().isEmpty() && context.seen().recordedEpoch().isBefore(change.epoch()))
@@ -120,7 +120,7 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
     /** If a standby answers and cannot detach, one attempt follows the other at once, and the exit of the pending failover is never offered. */
     private Optional<Ending> withoutPrimary(ClusterEvent abandoned) {
         var after =
-                new DecisionContext(context.state().evolve(abandoned), context.seen(), context.now(), context.ids());
+                context.withState(context.state().evolve(abandoned));
         return PendingFailover.in(after)
                 .filter(_ -> change instanceof LeadershipChange.Revocation)
                 // A first attempt that is only slow would lose nothing.

@@ -81,7 +81,7 @@ public record LiveInputs(
                         .flatMap(LiveInputs::faults)
                         .toList()),
                 Optional.of(disks),
-                SiteStatus.of(DecisionContext.preview(state, seen, now)),
+                SiteStatus.of(DecisionContext.preview(state, seen, now), ClusterDecider.RULES),
                 Optional.of(clients),
                 Optional.of(ages),
                 Optional.of(reported));

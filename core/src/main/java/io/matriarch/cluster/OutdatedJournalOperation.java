@@ -7,6 +7,7 @@ import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.ClusterCondition;
+import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.cluster.internal.journal.AdoptionProgress;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.OperationId;
@@ -80,7 +81,7 @@ record OutdatedJournalOperation(DecisionContext context, String obstacle) implem
                 .isPresent());
         return running.isEmpty()
                 ? Optional.of(
-                        RemovalOperation.keepingData(context, "the cluster's registration; its data stay on the hosts"))
+                        Endings.removalKeepingData(context, "the cluster's registration; its data stay on the hosts"))
                 : Optional.empty();
     }
 

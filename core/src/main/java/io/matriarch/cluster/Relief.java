@@ -1,18 +1,16 @@
 package io.matriarch.cluster;
 
-import io.matriarch.cluster.internal.common.OwnAccord;
+import io.matriarch.cluster.internal.CommandDecider;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.failover.NodeView;
-import io.matriarch.failover.Observations;
 import io.matriarch.failover.Room;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.agent.PostgresReport;
-import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.SwitchoverStarted;
-import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.disk.DiskReport;
@@ -39,8 +37,10 @@ final class Relief {
 
     private Relief() {}
 
-    static List<ClusterEvent> events(
-            ClusterState state, Leadership leader, Observations seen, Instant now, IdGenerator ids) {
+    static List<ClusterEvent> events(DecisionContext context, CommandDecider decider, Leadership leader) {
+        var state = context.state();
+        var seen = context.seen();
+        var now = context.now();
         var primary = seen.node(leader.instance());
         if (state.paused() || !isFull(primary) || !isDue(leader, primary, now)) {
             return List.of();
@@ -55,12 +55,12 @@ final class Relief {
         if (heirs.isEmpty()) {
             return List.of();
         }
-        var best = handover(state, Optional.empty(), seen, now, ids);
+        var best = handover(context, decider, Optional.empty());
         if (best.stream().anyMatch(event -> leadsTo(heirs, event))) {
             return best;
         }
         return heirs.stream()
-                .map(heir -> handover(state, Optional.of(heir), seen, now, ids))
+                .map(heir -> handover(context, decider, Optional.of(heir)))
                 .filter(events -> !events.isEmpty())
                 .findFirst()
                 .orElse(List.of());
@@ -86,10 +86,9 @@ final class Relief {
         return event instanceof SwitchoverStarted started && heirs.contains(started.to());
     }
 
-    private static List<ClusterEvent> handover(
-            ClusterState state, Optional<InstanceId> to, Observations seen, Instant now, IdGenerator ids) {
-        var why = "the disk is almost full on " + state.leader().orElseThrow().instance();
-        return switch (OwnAccord.decide(state, new ClusterCommand.Switchover(to), why, seen, now, ids)) {
+    private static List<ClusterEvent> handover(DecisionContext context, CommandDecider decider, Optional<InstanceId> to) {
+        var why = "the disk is almost full on " + context.state().leader().orElseThrow().instance();
+        return switch (decider.decideAutomatic(context, new ClusterCommand.Switchover(to), why)) {
             case Decision.Accepted accepted -> accepted.events();
             case Decision.Refused _ -> List.of();
         };

@@ -6,15 +6,14 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.Requested;
+import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.cluster.internal.common.MemberNames;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.Removal;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -22,12 +21,6 @@ import java.util.stream.Collectors;
 record RemovalOperation(DecisionContext context, Removal removal) implements Operation {
 
     private static final Duration EXPECTED = Duration.ofMinutes(5);
-
-    /** Starts a removal that keeps the data. */
-    static Ending keepingData(DecisionContext context, String loses) {
-        var operation = context.ids().next();
-        return Ending.through(operation, List.of(new ClusterRemovalStarted(operation, false, context.now())), loses);
-    }
 
     @Override
     public OperationId id() {
@@ -79,7 +72,7 @@ record RemovalOperation(DecisionContext context, Removal removal) implements Ope
     @Override
     public Optional<Ending> abort() {
         return removal.deleteData()
-                ? Optional.of(keepingData(
+                ? Optional.of(Endings.removalKeepingData(
                         context,
                         "nothing more; the cluster is removed, and data that are not deleted yet stay on the hosts"))
                 : Optional.empty();

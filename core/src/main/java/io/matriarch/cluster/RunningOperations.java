@@ -11,7 +11,6 @@ import io.matriarch.cluster.internal.etcd.EtcdMoveOperation;
 import io.matriarch.cluster.internal.handover.HandoverOperation;
 import io.matriarch.cluster.internal.host.HostOperation;
 import io.matriarch.cluster.internal.job.JobOperation;
-import io.matriarch.cluster.internal.rollout.CommitWarning;
 import io.matriarch.cluster.internal.rollout.RolloutOperation;
 import io.matriarch.cluster.internal.rotation.RotationOperation;
 import io.matriarch.cluster.internal.site.SiteOperation;
@@ -20,16 +19,12 @@ import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
-import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.InstanceTaskFailed;
-import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -64,61 +59,29 @@ public final class RunningOperations {
 
     /** Those of a view; {@code now} counts only for one without live inputs. */
     public static List<OperationStatus> of(ClusterView view, Instant now) {
-        var context = DecisionContext.of(view, now);
+        var context = view.context(now);
         return of(context.state(), context.seen(), context.now());
     }
 
     /** The operations that {@code abort} may mean. It is accepted only for exactly one. */
     public static List<Operation> meantBy(ClusterCommand.Abort abort, ClusterView view, Instant now) {
-        return meantBy(abort, DecisionContext.of(view, now));
+        return meantBy(abort, view.context(now));
     }
 
     /** The same within a decision. */
-    public static List<Operation> meantBy(ClusterCommand.Abort abort, DecisionContext context) {
+    static List<Operation> meantBy(ClusterCommand.Abort abort, DecisionContext context) {
         return meantBy(abort, in(context));
     }
 
-    /**
-     * Why the admission table refuses a command of that row that names no instance, for those who must know it before they send one.
-     *
-     * @param counts which of the running operations are considered
-     */
-    public static Optional<Refusal> refusal(DecisionContext context, Requested requested, Predicate<Operation> counts) {
-        return CommandAdmission.refusal(context, requested, counts);
-    }
-
-    /** The same by the operations that the state alone shows. */
+    /** Why the admission table refuses a command of that row, by the operations that the state alone shows. */
     public static Optional<Refusal> refusal(ClusterState state, Requested requested) {
-        return refusal(
-                DecisionContext.preview(state, Observations.none(Instant.EPOCH), Instant.EPOCH), requested, _ -> true);
-    }
-
-    /** Why commits would wait during the operation that those events start. */
-    public static Optional<String> commitWarning(ClusterState before, List<ClusterEvent> events) {
-        return events.stream()
-                .flatMap(event -> CommitWarning.of(before, event).stream())
-                .findFirst();
+        return CommandAdmission.refusal(DecisionContext.preview(state, Observations.none(Instant.EPOCH), Instant.EPOCH), requested, _ -> true);
     }
 
     /** The ids of those that the state alone shows. */
     public static List<OperationId> ids(ClusterState state, Instant now) {
         return in(DecisionContext.preview(state, Observations.none(now), now)).stream()
                 .map(Operation::id)
-                .toList();
-    }
-
-    /** The events that end what would make a server of this cluster primary. */
-    public static List<ClusterEvent> endOfWrites(DecisionContext context, String why) {
-        var restores = context.state().instances().values().stream()
-                .<ClusterEvent>flatMap(member -> member
-                        .task()
-                        .filter(task -> task.kind() == TaskKind.RESTORE)
-                        .map(task -> new InstanceTaskFailed(task.operation(), member.id(), why, context.now()))
-                        .stream());
-        return Stream.concat(
-                        LeaderChangeOperation.in(context)
-                                .flatMap(change -> Endings.abandoned(change.change(), why, context.now()).stream()),
-                        restores)
                 .toList();
     }
 
@@ -167,7 +130,7 @@ public final class RunningOperations {
     }
 
     private static boolean isAccepted(DecisionContext context, Exit exit) {
-        return ClusterDecider.decide(context.state(), exit.command(), context.seen(), context.now(), context.ids())
+        return ClusterDecider.RULES.decide(context, exit.command())
                 instanceof Decision.Accepted;
     }
 

@@ -1,11 +1,10 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Requested;
-import io.matriarch.cluster.internal.common.OwnAccord;
 import io.matriarch.cluster.internal.common.StandbyCondition;
 import io.matriarch.cluster.internal.rollout.MaintenanceDecider;
-import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Membership;
@@ -16,7 +15,6 @@ import io.matriarch.protocol.event.ScheduleCancelled;
 import io.matriarch.protocol.event.ScheduleCreated;
 import io.matriarch.protocol.event.ScheduleSkipped;
 import io.matriarch.protocol.event.ScheduleTriggered;
-import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.Schedule;
@@ -28,7 +26,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Schedules operations, cancels them, and starts them when they are due. */
-final class Scheduling {
+record Scheduling(DecisionContext context, CommandDecider decider) {
 
     /** How long a due operation waits for the cluster to be ready before it is skipped. */
     static final Duration GRACE = Duration.ofMinutes(15);
@@ -36,12 +34,11 @@ final class Scheduling {
     private static final Duration HORIZON = Duration.ofDays(366);
     private static final int MOST = 64;
 
-    private Scheduling() {}
-
-    static Decision decide(
-            ClusterState state, ClusterCommand.Maintain command, Observations seen, Instant now, IdGenerator ids) {
+    Decision decide(ClusterCommand.Maintain command) {
+        var state = context.state();
+        var now = context.now();
         if (command.due().isEmpty()) {
-            return MaintenanceDecider.decide(state, command.what(), seen, now, ids);
+            return MaintenanceDecider.decide(context, decider, command.what());
         }
         var due = command.due().get();
         var what = pinned(state, command.what());
@@ -50,7 +47,7 @@ final class Scheduling {
                 .or(() -> paused(state))
                 .<Decision>map(Decision.Refused::new)
                 .orElseGet(() -> new Decision.Accepted(
-                        Optional.empty(), List.of(new ScheduleCreated(ids.next(), what, due, now))));
+                        Optional.empty(), List.of(new ScheduleCreated(context.ids().next(), what, due, now))));
     }
 
     /** A switchover without a candidate is meant to relieve today's primary; after a failover it could make that one primary again. */
@@ -102,10 +99,9 @@ final class Scheduling {
     }
 
     /** The events of the first due operation that can start or has to be skipped. */
-    static List<ClusterEvent> events(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        for (var schedule : state.scheduled()) {
-            var events =
-                    now.isBefore(schedule.due()) ? List.<ClusterEvent>of() : whenDue(state, schedule, seen, now, ids);
+    List<ClusterEvent> events() {
+        for (var schedule : context.state().scheduled()) {
+            var events = context.now().isBefore(schedule.due()) ? List.<ClusterEvent>of() : whenDue(schedule);
             if (!events.isEmpty()) {
                 return events;
             }
@@ -113,18 +109,13 @@ final class Scheduling {
         return List.of();
     }
 
-    private static List<ClusterEvent> whenDue(
-            ClusterState state, Schedule schedule, Observations seen, Instant now, IdGenerator ids) {
-        var decision = paused(state)
-                .or(() -> unsettled(state, seen, now))
+    private List<ClusterEvent> whenDue(Schedule schedule) {
+        var now = context.now();
+        var decision = paused(context.state()).or(this::unsettled)
                 .<Decision>map(Decision.Refused::new)
-                .orElseGet(() -> OwnAccord.decide(
-                        state,
+                .orElseGet(() -> decider.decideAutomatic(context,
                         new ClusterCommand.Maintain(schedule.what()),
-                        "scheduled for " + schedule.due(),
-                        seen,
-                        now,
-                        ids));
+                        "scheduled for " + schedule.due()));
         if (now.isAfter(deadline(schedule))) {
             var why = decision instanceof Decision.Refused(var refusal)
                     ? refusal.sentence()
@@ -146,14 +137,15 @@ final class Scheduling {
     }
 
     /** Operations that are due together run one after the other, so that they never stop two servers at once. */
-    private static Optional<Refusal> unsettled(ClusterState state, Observations seen, Instant now) {
+    private Optional<Refusal> unsettled() {
+        var state = context.state();
         if (state.suspicion().isPresent()) {
             return Optional.of(new Refusal.NotReady(state.name(), "its primary is unhealthy"));
         }
-        return CommandAdmission.refusal(DecisionContext.preview(state, seen, now), Requested.DUE, _ -> true)
+        return decider.refusal(context.asPreview(), Requested.DUE, _ -> true)
                 .or(() -> state.instances().values().stream()
                         .filter(instance -> !state.isLedBy(instance.id()) && instance.membership() == Membership.JOINED)
-                        .filter(instance -> !StandbyCondition.isInPlace(state, seen, instance))
+                        .filter(instance -> !StandbyCondition.isInPlace(state, context.seen(), instance))
                         .findFirst()
                         .map(instance ->
                                 new Refusal.NotReady(state.name(), "%s is not streaming".formatted(instance.id()))));

@@ -48,13 +48,13 @@ final class SwitchoverProgress implements ChangeProgress {
     @Override
     public Reaction react() {
         return change.stoppedAt()
-                .map(stopped -> onPromotion(stopped))
+                .map(this::onPromotion)
                 .orElseGet(() -> change.isBeingPrepared() ? onPreparation() : onDemotion());
     }
 
     @Override
     public Instant deadline() {
-        var since = CandidateProgress.later(change.lastStepAt(), seen.startedAt());
+        var since = candidate.phaseStart();
         if (change.isBeingPrepared()) {
             return since.plus(CHECKPOINT).plus(drain().longest());
         }
@@ -155,7 +155,7 @@ final class SwitchoverProgress implements ChangeProgress {
 
     private Reaction onPromotion(LeadershipChange.StoppedAt stopped) {
         var prepared = change.preparedAt().orElse(change.startedAt());
-        var leads = candidate.timelineUnder();
+        var leads = candidate.promotedTimeline();
         if (leads.isPresent()) {
             return Reaction.of(new SwitchoverCompleted(
                     change.operation(),

@@ -64,10 +64,9 @@ public record CandidateRanking(
         var primary = PrimaryTimeline.applyTo(leader, state, seen);
         var verdicts = state.instances().values().stream()
                 .filter(instance -> !instance.id().equals(leader.instance()))
-                .sorted(Comparator.comparing((InstanceState instance) ->
-                                seen.node(instance.id()).backlog())
+                .sorted(Comparator.comparingLong((InstanceState instance) -> seen.node(instance.id()).backlog())
                         .thenComparing(instance -> !zones.isPreferred(instance.id()))
-                        .thenComparing(instance -> -instance.spec().priority()))
+                        .thenComparingInt(instance -> -instance.spec().priority()))
                 .map(instance -> judge(state, primary, instance, seen, bar))
                 .toList();
         var favored = state.instances().keySet().stream()

@@ -125,9 +125,9 @@ public record Observations(
         return new Observations(startedAt, next, key, keySince, recordedEpoch, applied);
     }
 
-    public Observations keySeen(LeaderKey seen, Instant at) {
+    public Observations keySeen(LeaderKey answer, Instant at) {
         return new Observations(
-                startedAt, nodes, seen, isSameAnswer(key, seen) ? keySince : at, latest(recordedEpoch, seen), applied);
+                startedAt, nodes, answer, isSameAnswer(key, answer) ? keySince : at, latest(recordedEpoch, answer), applied);
     }
 
     /** The same for a decider that takes over at {@code at}, and has been listening before. */
@@ -186,8 +186,8 @@ public record Observations(
         };
     }
 
-    private static Epoch latest(Epoch before, LeaderKey seen) {
-        var recorded = switch (seen) {
+    private static Epoch latest(Epoch before, LeaderKey answer) {
+        var recorded = switch (answer) {
             case LeaderKey.Held held -> held.epoch();
             case LeaderKey.Absent absent -> absent.epoch();
             case LeaderKey.Unknown u -> Epoch.NONE;

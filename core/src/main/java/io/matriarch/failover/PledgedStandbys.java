@@ -193,9 +193,9 @@ public final class PledgedStandbys {
                 .filter(id -> seen.node(id).isRunningStandby() && objection(id).isEmpty())
                 .min(Comparator.comparingInt((InstanceId id) -> lastResorts.indexOf(id))
                         .thenComparing(id -> !isNamed(id))
-                        .thenComparing(id -> seen.node(id).backlog())
+                        .thenComparingLong(id -> seen.node(id).backlog())
                         .thenComparing(id -> !zones.isPreferred(id))
-                        .thenComparing(id -> -priority(id)));
+                        .thenComparingInt(id -> -priority(id)));
     }
 
     private boolean hasAll(Position position) {
@@ -229,9 +229,9 @@ public final class PledgedStandbys {
         var best = eligible.entrySet().stream()
                 .max(Map.Entry.<InstanceId, Position>comparingByValue()
                         .thenComparing(entry -> isNamed(entry.getKey()))
-                        .thenComparing(entry -> -seen.node(entry.getKey()).backlog())
+                        .thenComparingLong(entry -> -seen.node(entry.getKey()).backlog())
                         .thenComparing(entry -> zones.isPreferred(entry.getKey()))
-                        .thenComparing(entry -> priority(entry.getKey()))
+                        .thenComparingInt(entry -> priority(entry.getKey()))
                         .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder())));
         return best.isPresent()
                         && standbys.isRevokedBy(noFurtherThan(best.get().getValue()).stream()

@@ -39,7 +39,7 @@ final class CommandDestructionsTest {
 
     private static Optional<List<Destruction>> destroys(
             DecisionContext before, ClusterCommand command, Decision decision) {
-        var plan = Planner.of(before, command, ((Decision.Accepted) decision).events());
+        var plan = Planner.of(ClusterDecider.RULES, before, command, ((Decision.Accepted) decision).events());
         return ((CommandAnswer.Accepted)
                         new PlannedDecision(command, decision, Optional.of(plan), Optional.empty()).preview(0))
                 .destroys();

@@ -119,19 +119,14 @@ final class IntegrityDecisionsTest {
                 .primaryAt(1, END)
                 .standbyAt(2, END)
                 .standbyAt(3, END);
-        assertThat(DamagedPrimary.events(
-                        scene.state(),
-                        scene.state().leader().orElseThrow(),
-                        scene.seen(),
-                        scene.now(),
-                        context(scene).ids()))
+        assertThat(DamagedPrimary.events(context(scene), ClusterDecider.RULES, scene.state().leader().orElseThrow()))
                 .as("not again at once")
                 .isEmpty();
     }
 
     @Test
     void aGapIsRecordedOnceAndStartsABackupSoonAfterTheLast() {
-        var calendar = new BackupCalendar(scene.now(), scene.now(), scene.now());
+        var calendar = new BackupCalendar(ClusterDecider.RULES, scene.now(), scene.now(), scene.now());
         var health = new ArchiveHealth(
                 List.of(new ArchiveHealth.Gap("repo1", "000000010000000000000002", true)),
                 Optional.of("a gap"),
@@ -189,7 +184,7 @@ final class IntegrityDecisionsTest {
     void aScheduledDrillStartsOnce() {
         var nightly = withBackups(BackupSpec.LOCAL.with(
                 BackupOptions.NONE.withDrills(new DrillSpec(Optional.of("0 3 * * *"), List.of()))));
-        var calendar = BackupCalendar.from(nightly.now());
+        var calendar = BackupCalendar.from(ClusterDecider.RULES, nightly.now());
         assertThat(calendar.advance(context(nightly)).events()).isEmpty();
 
         var deadline = calendar.deadlines(context(nightly))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.UpgradingAgents.Data;
 import io.matriarch.cluster.internal.common.NeededStandbys;
+import io.matriarch.cluster.internal.rollout.CommitWarning;
 import io.matriarch.failover.RecordedInputs;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.protocol.cluster.StandbyRecord;
@@ -54,7 +55,7 @@ final class NonStrictOperationsTest {
     void twoInstancesUpgradeWithAnEmptySetThatIsJournaledWithTheStart() {
         var agents = pair();
         var scene = agents.scene;
-        assertThat(RunningOperations.commitWarning(scene.state(), eventsOf(scene, upgrade(TO_18))))
+        assertThat(CommitWarning.ofEvents(scene.state(), eventsOf(scene, upgrade(TO_18))))
                 .contains("while pg-test-2 is the fallback, commits have one copy and nothing fails over");
 
         agents.ask(TO_18).runUntil(() -> agents.phase().equals(Optional.of(UpgradePhase.STARTING)));

@@ -217,7 +217,7 @@ final class OperationWalkTest {
                     .as("O4: an exit after %s", tried)
                     .isTrue();
             var exit = exits.stream()
-                    .min(Comparator.comparing(one -> Collections.frequency(tried, one.loses())))
+                    .min(Comparator.comparingInt(one -> Collections.frequency(tried, one.loses())))
                     .orElseThrow();
             tried.add(exit.loses());
             cluster.commanded(exit.command()).runUntil(WRITES_ARE_BACK, () -> isAtRest(cluster));

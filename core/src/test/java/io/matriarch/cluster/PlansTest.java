@@ -221,14 +221,14 @@ final class PlansTest {
             List<ClusterEvent> events = List.of(new CatalogChangeOrdered(order, scene.now()));
             var instances = Scene.declaration().instances();
 
-            assertThat(Guards.refusal(
+            assertThat(Guards.refusal(ClusterDecider.RULES, 
                                     before,
                                     new ClusterCommand.Apply(new ClusterSpec(Scene.CLUSTER, guarded, instances)),
                                     events)
                             .isPresent())
                     .as(kind.name())
                     .isEqualTo(kind == CatalogObject.Kind.DATABASE || kind == CatalogObject.Kind.SCHEMA);
-            assertThat(Guards.refusal(before, new ClusterCommand.Apply(Scene.declaration()), events))
+            assertThat(Guards.refusal(ClusterDecider.RULES, before, new ClusterCommand.Apply(Scene.declaration()), events))
                     .isEmpty();
         }
     }
@@ -267,7 +267,7 @@ final class PlansTest {
                     present.withParameters(new TreeMap<>(Map.of("max_connections", connections))),
                     Scene.declaration().instances()));
 
-            assertThat(Planner.of(
+            assertThat(Planner.of(ClusterDecider.RULES, 
                                     DecisionContext.preview(scene.state(), scene.seen(), scene.now()),
                                     apply,
                                     List.of(),
@@ -275,7 +275,7 @@ final class PlansTest {
                             .harms())
                     .hasSize(connections.equals("50") ? 1 : 0);
             scene.hostVanishes(2).hostVanishes(3);
-            assertThat(Planner.of(
+            assertThat(Planner.of(ClusterDecider.RULES, 
                                     DecisionContext.preview(scene.state(), scene.seen(), scene.now()),
                                     apply,
                                     List.of(),

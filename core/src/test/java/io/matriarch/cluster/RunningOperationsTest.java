@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cluster.internal.rollout.CommitWarning;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.ToAgent;
@@ -43,7 +44,7 @@ final class RunningOperationsTest {
     }
 
     private Optional<String> warning(ClusterCommand command) {
-        return RunningOperations.commitWarning(
+        return CommitWarning.ofEvents(
                 cluster.state(), ((Decision.Accepted) cluster.copy().send(command)).events());
     }
 

@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.MembershipProgress;
 import io.matriarch.cluster.internal.upgrade.MajorUpgradeProgress;
 import io.matriarch.failover.Timings;
@@ -127,7 +128,7 @@ public final class UpgradingAgents {
             }
         }
         var now = scene.now();
-        var events = MajorUpgradeProgress.react(scene.state(), scene.seen(), now, () -> new OperationId("backup"))
+        var events = MajorUpgradeProgress.react(new DecisionContext(scene.state(), scene.seen(), now, () -> new OperationId("backup")), ClusterDecider.RULES)
                 .map(Reaction::events)
                 .orElseGet(() -> MembershipProgress.events(
                         scene.state(), scene.seen(), Timings.of(scene.state().settings()), now));

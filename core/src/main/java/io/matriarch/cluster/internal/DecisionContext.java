@@ -1,8 +1,6 @@
 package io.matriarch.cluster.internal;
 
-import io.matriarch.cluster.ClusterView;
 import io.matriarch.failover.Observations;
-import io.matriarch.failover.RecordedObservations;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -13,7 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** What every decision about a cluster is a function of. */
@@ -24,26 +21,13 @@ public record DecisionContext(ClusterState state, Observations seen, Instant now
         return new DecisionContext(state, seen, now, () -> new OperationId("preview"));
     }
 
-    /** A preview by a view; {@code now} counts only for one without live inputs. */
-    public static DecisionContext of(ClusterView view, Instant now) {
-        return view.live()
-                .map(live -> preview(
-                        view.state(),
-                        RecordedObservations.restore(
-                                live.observed(), live.clients().orElseGet(TreeMap::new)),
-                        live.at()))
-                .orElseGet(() -> preview(view.state(), Observations.none(now), now));
+    /** The same without using up operation ids. */
+    public DecisionContext asPreview() {
+        return preview(state, seen, now);
     }
 
-    /** The same with the backups that the agents have reported, for a plan. */
-    public static DecisionContext withBackups(ClusterView view, Instant now) {
-        return view.live()
-                .map(live -> preview(
-                        view.state(),
-                        RecordedObservations.restore(
-                                live.observed(), live.clients().orElseGet(TreeMap::new), view.archives()),
-                        live.at()))
-                .orElseGet(() -> of(view, now));
+    public DecisionContext withState(ClusterState other) {
+        return new DecisionContext(other, seen, now, ids);
     }
 
     public Timings timings() {

@@ -28,7 +28,7 @@ public record WalRetention(
     String cause() {
         var most = Math.max(bytes / 2, segmentBytes);
         return slots.stream()
-                .max(Comparator.comparing(Slot::bytes))
+                .max(Comparator.comparingLong(Slot::bytes))
                 .filter(slot -> slot.bytes() > Math.max(most, unarchivedBytes))
                 .map(slot -> "WAL retained by replication slot " + slot.name())
                 .orElse(unarchivedBytes > most ? "WAL that is not archived yet" : DiskCause.WAL.words());

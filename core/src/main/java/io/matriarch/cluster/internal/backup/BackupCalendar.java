@@ -1,10 +1,9 @@
 package io.matriarch.cluster.internal.backup;
 
 import io.matriarch.calendar.Crontab;
-import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
-import io.matriarch.cluster.internal.common.OwnAccord;
 import io.matriarch.cluster.internal.job.DrillHistory;
 import io.matriarch.cluster.internal.job.JobOperation;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -28,20 +27,20 @@ import java.util.stream.Stream;
  * @param backupsAt up to when the schedule of backups has been carried out
  * @param orderedAt when this has last started a backup
  */
-public record BackupCalendar(Instant backupsAt, Instant orderedAt, Instant drillsAt) {
+public record BackupCalendar(CommandDecider decider, Instant backupsAt, Instant orderedAt, Instant drillsAt) {
 
     /** For the agent to report that it has begun the backup for which it asked. */
     private static final Duration REPORTED = Duration.ofSeconds(20);
 
     public record Step(BackupCalendar next, List<ClusterEvent> events) {}
 
-    public static BackupCalendar from(Instant now) {
-        return new BackupCalendar(now, Instant.MIN, now);
+    public static BackupCalendar from(CommandDecider decider, Instant now) {
+        return new BackupCalendar(decider, now, Instant.MIN, now);
     }
 
     /** A time that the clock has jumped over is still due. */
     public BackupCalendar afterCorrection(Duration by) {
-        return new BackupCalendar(backupsAt, orderedAt.equals(Instant.MIN) ? orderedAt : orderedAt.plus(by), drillsAt);
+        return new BackupCalendar(decider, backupsAt, orderedAt.equals(Instant.MIN) ? orderedAt : orderedAt.plus(by), drillsAt);
     }
 
     /** What is refused because another operation runs stays due. */
@@ -49,12 +48,12 @@ public record BackupCalendar(Instant backupsAt, Instant orderedAt, Instant drill
         var now = context.now();
         var backup = backup(context);
         if (backup.orElse(null) instanceof Decision.Accepted accepted) {
-            return new Step(new BackupCalendar(now, now, drillsAt), accepted.events());
+            return new Step(new BackupCalendar(decider, now, now, drillsAt), accepted.events());
         }
         var drill = drill(context);
         var waits = drill.orElse(null) instanceof Decision.Refused(Refusal.Busy _);
         return new Step(
-                new BackupCalendar(backup.isPresent() ? backupsAt : now, orderedAt, waits ? drillsAt : now),
+                new BackupCalendar(decider, backup.isPresent() ? backupsAt : now, orderedAt, waits ? drillsAt : now),
                 drill.filter(_ -> !waits)
                         .map(decision -> recorded(decision, now))
                         .orElse(List.of()));
@@ -76,8 +75,8 @@ public record BackupCalendar(Instant backupsAt, Instant orderedAt, Instant drill
                 .or(() -> needed.map(_ -> BackupType.INCR))
                 .map(ClusterCommand.Backup::new)
                 .map(command -> needed.map(
-                                why -> OwnAccord.decide(state, command, why, context.seen(), now, context.ids()))
-                        .orElseGet(() -> decide(context, command)));
+                                why -> decider.decideAutomatic(context, command, why))
+                        .orElseGet(() -> decider.decide(context, command)));
     }
 
     private Optional<Decision> drill(DecisionContext context) {
@@ -89,11 +88,7 @@ public record BackupCalendar(Instant backupsAt, Instant orderedAt, Instant drill
                 .filter(drillsAt::isBefore)
                 .filter(_ -> JobOperation.in(context)
                         .noneMatch(job -> job.running().job().work() instanceof SideJob.Drill))
-                .map(_ -> decide(context, new ClusterCommand.StartJob(drills.next(), Optional.empty(), false)));
-    }
-
-    private static Decision decide(DecisionContext context, ClusterCommand command) {
-        return ClusterDecider.decide(context.state(), command, context.seen(), context.now(), context.ids());
+                .map(_ -> decider.decide(context, new ClusterCommand.StartJob(drills.next(), Optional.empty(), false)));
     }
 
     private static List<ClusterEvent> recorded(Decision drill, Instant now) {

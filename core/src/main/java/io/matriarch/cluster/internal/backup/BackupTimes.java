@@ -58,8 +58,8 @@ final class BackupTimes {
             Instant last,
             Instant ordered,
             Instant now) {
-        var needed = archive.filter(seen -> seen.trouble().isEmpty())
-                .flatMap(seen -> needed(declared, ledSinceOnHost, seen));
+        var needed = archive.filter(report -> report.trouble().isEmpty())
+                .flatMap(report -> needed(declared, ledSinceOnHost, report));
         var wasTried = !ordered.isBefore(ledSince) && now.isBefore(ordered.plus(AGAIN));
         if (needed.isPresent() && !wasTried && !now.isBefore(ledSince.plus(SETTLED))) {
             return needed;

@@ -1,10 +1,12 @@
 package io.matriarch.cluster.internal.common;
 
 import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.RevocationAbandoned;
@@ -12,7 +14,9 @@ import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The events and the answer with which an operation ends early. */
 public final class Endings {
@@ -76,5 +80,25 @@ public final class Endings {
                 Optional.of(new SwitchoverAbandoned(c.operation(), c.epoch(), why + left(c), now));
             case LeadershipChange.Bootstrap _ -> Optional.empty();
         };
+    }
+
+    /** The events that end what would make a server of this cluster primary. */
+    public static List<ClusterEvent> endOfWrites(DecisionContext context, String why) {
+        var restores = context.state().instances().values().stream()
+                .<ClusterEvent>flatMap(member -> member
+                        .task()
+                        .filter(task -> task.kind() == TaskKind.RESTORE)
+                        .map(task -> new InstanceTaskFailed(task.operation(), member.id(), why, context.now()))
+                        .stream());
+        return Stream.concat(
+                        context.state().change().stream().flatMap(change -> abandoned(change, why, context.now()).stream()),
+                        restores)
+                .toList();
+    }
+
+    /** Starts a removal of the cluster that keeps the data. */
+    public static Ending removalKeepingData(DecisionContext context, String loses) {
+        var operation = context.ids().next();
+        return Ending.through(operation, List.of(new ClusterRemovalStarted(operation, false, context.now())), loses);
     }
 }

@@ -134,7 +134,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
                 context.now(),
                 suspected.evidence(),
                 context.now()));
-        return events;
+        return List.copyOf(events);
     }
 
     /** A Patroni that is not strict may have committed alone until the agent took over, so before any position that the agent has reported. */
@@ -185,8 +185,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
     Optional<Ending> withoutPrimary() {
         if (handover.kind().adopts()) {
             return isPrimaryLost()
-                    ? LostHosts.forcedFailover(new DecisionContext(
-                                    context.state().evolve(suspected()), context.seen(), context.now(), context.ids()))
+                    ? LostHosts.forcedFailover(context.withState(context.state().evolve(suspected())))
                             .map(failover -> failover.after(resuming(primary() + " is unreachable")))
                     : Optional.empty();
         }

@@ -1,10 +1,9 @@
 package io.matriarch.cluster.internal.host;
 
-import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.ClusterCondition;
-import io.matriarch.cluster.internal.common.OwnAccord;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -30,7 +29,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** What a {@link HostRequest} leads to. */
-public record HostDecider(DecisionContext context, InstanceId instance) {
+public record HostDecider(DecisionContext context, CommandDecider decider, InstanceId instance) {
 
     /** They describe the old machine, or name its member. */
     private static final List<String> NOT_INHERITED =
@@ -58,12 +57,8 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
                 at(operation, phase, work -> accepted(failed(work, why)));
             case HostRequest.Undrain() -> undrain();
             case HostRequest.Promote() ->
-                ClusterDecider.decide(
-                        consenting(context.state(), instance),
-                        new ClusterCommand.Switchover(Optional.of(instance)),
-                        context.seen(),
-                        context.now(),
-                        context.ids());
+                decider.decide(context.withState(consenting(context.state(), instance)),
+                        new ClusterCommand.Switchover(Optional.of(instance)));
         };
     }
 
@@ -153,13 +148,9 @@ public record HostDecider(DecisionContext context, InstanceId instance) {
     }
 
     private Decision after(ClusterCommand command, HostWork next) {
-        var decision = OwnAccord.decide(
-                context.state(),
+        var decision = decider.decideAutomatic(context,
                 command,
-                "the host of %s is drained".formatted(instance),
-                context.seen(),
-                context.now(),
-                context.ids());
+                "the host of %s is drained".formatted(instance));
         return decision instanceof Decision.Accepted(var _, var events)
                 ? new Decision.Accepted(
                         Optional.of(next.order().operation()),

@@ -1,11 +1,11 @@
 package io.matriarch.cluster.internal.host;
 
 import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.common.LostHosts;
-import io.matriarch.cluster.internal.common.OwnAccord;
 import io.matriarch.cluster.internal.common.StandbyCondition;
 import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.failover.Observations;
@@ -64,9 +64,9 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
                 .filter(found -> !found.equals(member.hostOrNone().software()));
     }
 
-    public static List<ClusterEvent> events(DecisionContext context) {
+    public static List<ClusterEvent> events(DecisionContext context, CommandDecider decider) {
         return in(context)
-                .map(HostProgress::next)
+                .map(host -> host.next(decider))
                 .filter(events -> !events.isEmpty())
                 .findFirst()
                 .orElse(List.of());
@@ -93,7 +93,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
                         member.id()));
     }
 
-    private List<ClusterEvent> next() {
+    private List<ClusterEvent> next(CommandDecider decider) {
         var leads = context.state().isLedBy(member.id());
         if (leads
                 && work.phase().isWithin(Phase.SWITCHING, Phase.REBOOTING)
@@ -147,7 +147,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
             case DRAINED ->
                 successor()
                         .filter(other -> !work.rests() && isReady(other))
-                        .map(_ -> removal())
+                        .map(_ -> removal(decider))
                         .orElse(List.of());
             case RETURNING -> whenReady(member, Phase.ENDED);
             case QUEUED, PATCHING, PATCHED, REBOOTING, ENDED -> List.of();
@@ -192,14 +192,10 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     }
 
     /** Its data stay on the host. */
-    private List<ClusterEvent> removal() {
-        return OwnAccord.decide(
-                                context.state(),
+    private List<ClusterEvent> removal(CommandDecider decider) {
+        return decider.decideAutomatic(context,
                                 new ClusterCommand.RemoveInstance(member.id(), false),
-                                "its host is replaced",
-                                context.seen(),
-                                context.now(),
-                                context.ids())
+                                "its host is replaced")
                         instanceof Decision.Accepted(var _, var events)
                 ? events
                 : List.of();

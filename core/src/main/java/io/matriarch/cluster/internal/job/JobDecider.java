@@ -56,7 +56,7 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                                 (InstanceState member) -> context.state().isLedBy(member.id()))
                         .thenComparing(member ->
                                 !runsOn(context, member.id()) || member.spec().role() == DeclaredRole.DELAYED)
-                        .thenComparing(member -> member.integrityOrNone().jobs().size())
+                        .thenComparingInt(member -> member.integrityOrNone().jobs().size())
                         .thenComparing(member -> member.spec().mayLead()))
                 .map(InstanceState::id)
                 .toList();

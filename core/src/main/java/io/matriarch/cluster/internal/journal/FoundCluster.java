@@ -178,7 +178,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
                         .filter(own -> known.epoch().isBefore(own.epoch()))
                         .isEmpty())
                 .max(Comparator.comparing(LastLeader::epoch)
-                        .thenComparing(known -> known.givenUp().ranges().size()));
+                        .thenComparingInt(known -> known.givenUp().ranges().size()));
         var upstream = isPromoted(leader.instance(), last.stream())
                 ? Optional.<UpstreamSpec>empty()
                 : state.settings().inside().upstream().or(state::upstream);

@@ -1,5 +1,6 @@
 package io.matriarch.cluster.internal.plan;
 
+import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.MemberNames;
 import io.matriarch.cluster.internal.common.NeededStandbys;
@@ -18,32 +19,30 @@ public final class Guards {
     private Guards() {}
 
     /** @param events those with which {@code command} was accepted */
-    public static Optional<Refusal> refusal(DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
+    public static Optional<Refusal> refusal(CommandDecider decider, DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
         var force = command instanceof ClusterCommand.WithOptions options && options.force();
-        return safeguard(before, command.withoutOptions(), events)
+        return safeguard(decider, before, command.withoutOptions(), events)
                 .or(() ->
                         takenAway(command.withoutOptions()).filter(_ -> !force).flatMap(id -> lastStandby(before, id)));
     }
 
     /** An {@code apply} goes by the setting that it declares, a removal by the one in force. */
-    private static Optional<Refusal> safeguard(
-            DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
+    private static Optional<Refusal> safeguard(CommandDecider decider, DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
         var name = before.state().name();
         if (command instanceof ClusterCommand.Apply(var spec) && spec.settings().isGuarded()) {
-            return destroyed(before, command, events, Destruction.Kind.DATABASE, Destruction.Kind.SCHEMA)
+            return destroyed(decider, before, command, events, Destruction.Kind.DATABASE, Destruction.Kind.SCHEMA)
                     .map(what -> new Refusal.Guarded(name, Optional.of(what)));
         }
         var removes =
                 command instanceof ClusterCommand.RemoveInstance || command instanceof ClusterCommand.RemoveCluster;
         return removes && before.state().settings().isGuarded()
-                ? destroyed(before, command, events, Destruction.Kind.DATA_DIRECTORY)
+                ? destroyed(decider, before, command, events, Destruction.Kind.DATA_DIRECTORY)
                         .map(_ -> new Refusal.Guarded(name))
                 : Optional.empty();
     }
 
-    private static Optional<String> destroyed(
-            DecisionContext before, ClusterCommand command, List<ClusterEvent> events, Destruction.Kind... kinds) {
-        return Planner.of(before, command, events).destroys().stream()
+    private static Optional<String> destroyed(CommandDecider decider, DecisionContext before, ClusterCommand command, List<ClusterEvent> events, Destruction.Kind... kinds) {
+        return Planner.of(decider, before, command, events).destroys().stream()
                 .filter(one -> List.of(kinds).contains(one.kind()))
                 .map(Destruction::what)
                 .reduce("%s, %s"::formatted);

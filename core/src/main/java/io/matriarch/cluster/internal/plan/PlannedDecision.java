@@ -20,7 +20,7 @@ public record PlannedDecision(
         ClusterCommand command, Decision decision, Optional<Plan> plan, Optional<RuntimeException> failure) {
 
     public static PlannedDecision of(DecisionContext context, ClusterCommand command) {
-        var decision = ClusterDecider.decide(context.state(), command, context.seen(), context.now(), context.ids());
+        var decision = ClusterDecider.RULES.decide(context, command);
         if (!(decision instanceof Decision.Accepted accepted)) {
             return new PlannedDecision(command, decision, Optional.empty(), Optional.empty());
         }
@@ -28,8 +28,7 @@ public record PlannedDecision(
                 ? options.agreed()
                 : Optional.<List<String>>empty();
         try {
-            var plan = Planner.of(
-                    DecisionContext.preview(context.state(), context.seen(), context.now()),
+            var plan = Planner.of(ClusterDecider.RULES, context.asPreview(),
                     command,
                     accepted.events());
             var checked = agreed.flatMap(plan::beyond)

@@ -1,13 +1,13 @@
 package io.matriarch.cluster.internal.plan;
 
-import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.Decision;
-import io.matriarch.cluster.RunningOperations;
 import io.matriarch.cluster.internal.Admission;
+import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.catalog.CatalogPlans;
 import io.matriarch.cluster.internal.common.NeededStandbys;
 import io.matriarch.cluster.internal.drain.DrainWarnings;
+import io.matriarch.cluster.internal.rollout.CommitWarning;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.CatalogChangeOrdered;
@@ -42,12 +42,14 @@ public final class Planner {
             "max_wal_senders",
             "max_worker_processes");
 
+    private final CommandDecider decider;
     private final Draft plan;
     private final ClusterState state;
     private final MemberEffects members;
     private final DataEffects data;
 
-    private Planner(Draft plan) {
+    private Planner(CommandDecider decider, Draft plan) {
+        this.decider = decider;
         this.plan = plan;
         state = plan.state();
         members = new MemberEffects(plan);
@@ -55,17 +57,16 @@ public final class Planner {
     }
 
     /** @param events those with which {@code command} was accepted */
-    public static Plan of(DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
+    public static Plan of(CommandDecider decider, DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
         var plan = new Draft(before, events);
-        RunningOperations.commitWarning(before.state(), events).ifPresent(plan::warn);
+        CommitWarning.ofEvents(before.state(), events).ifPresent(plan::warn);
         DrainWarnings.of(before, events).forEach(plan::warn);
-        new Planner(plan).describe(command, events);
+        new Planner(decider, plan).describe(command, events);
         return plan.plan(command.word());
     }
 
     /** The plan of an {@code apply} that restarts those members, which only its caller can tell from their pending parameters. */
-    public static Plan of(
-            DecisionContext before,
+    public static Plan of(CommandDecider decider, DecisionContext before,
             ClusterCommand.Apply command,
             List<ClusterEvent> events,
             List<InstanceId> restarted) {
@@ -74,7 +75,7 @@ public final class Planner {
         var hasSuccessor = !before.members(id -> NeededStandbys.streams(before, id)
                         && Standing.of(state, id).asSynchronous().mayLead())
                 .isEmpty();
-        var planner = new Planner(plan);
+        var planner = new Planner(decider, plan);
         planner.apply();
         planner.members.restartInTurn(
                 restarted,
@@ -204,9 +205,9 @@ public final class Planner {
                     "schedule a %s for %s",
                     command.what().words(), command.due().get());
             var now = new ClusterCommand.Maintain(command.what());
-            if (ClusterDecider.decide(state, now, plan.before.seen(), plan.before.now(), plan.before.ids())
+            if (decider.decide(plan.before, now)
                     instanceof Decision.Accepted accepted) {
-                plan.include(of(plan.before, now, accepted.events()));
+                plan.include(of(decider, plan.before, now, accepted.events()));
             }
         } else if (!events.isEmpty()) {
             switch (command.what()) {
@@ -222,7 +223,7 @@ public final class Planner {
     }
 
     private void abort(ClusterCommand.Abort command) {
-        RunningOperations.meantBy(command, plan.before)
+        decider.meantBy(plan.before, command)
                 .forEach(operation -> operation.endedBy(command).ifPresent(ending -> {
                     plan.step("end %s, which loses %s", operation.title(), ending.loses());
                     if (command.force() && operation.force().isPresent()) {

@@ -15,6 +15,7 @@ import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.upgrade.UpgradePhase;
+import java.util.List;
 import java.util.Optional;
 
 /** Says when an operation is going to block commits in quorum mode.  */
@@ -108,5 +109,12 @@ public final class CommitWarning {
                                         .count(others)
                                 > 0)
                         .isPresent();
+    }
+
+    /** Why commits would wait during the operation that those events start. */
+    public static Optional<String> ofEvents(ClusterState before, List<ClusterEvent> events) {
+        return events.stream()
+                .flatMap(event -> of(before, event).stream())
+                .findFirst();
     }
 }

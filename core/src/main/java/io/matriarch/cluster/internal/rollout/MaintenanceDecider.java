@@ -1,18 +1,16 @@
 package io.matriarch.cluster.internal.rollout;
 
-import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.CommandDecider;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.Versions;
-import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.InstanceReloadOrdered;
-import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.Maintenance;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,19 +21,18 @@ public final class MaintenanceDecider {
 
     private MaintenanceDecider() {}
 
-    public static Decision decide(
-            ClusterState state, Maintenance what, Observations seen, Instant now, IdGenerator ids) {
-        var refusal = mismatch(state, what);
+    public static Decision decide(DecisionContext context, CommandDecider decider, Maintenance what) {
+        var refusal = mismatch(context.state(), what);
         if (refusal.isPresent()) {
             return new Decision.Refused(refusal.get());
         }
         return switch (what) {
             case Maintenance.Switchover(var _, var to) ->
-                ClusterDecider.decide(state, new ClusterCommand.Switchover(to), seen, now, ids);
-            case Maintenance.Restart restart -> restart(state, restart, seen, now, ids);
-            case Maintenance.RollingRestart(var scope) -> RestartPlanner.start(state, scope, seen, now, ids);
+                decider.decide(context, new ClusterCommand.Switchover(to));
+            case Maintenance.Restart restart -> restart(context, decider, restart);
+            case Maintenance.RollingRestart(var scope) -> RestartPlanner.start(context, decider, scope);
             case Maintenance.Reload(var instance) ->
-                new Decision.Accepted(Optional.empty(), List.of(new InstanceReloadOrdered(instance, now)));
+                new Decision.Accepted(Optional.empty(), List.of(new InstanceReloadOrdered(instance, context.now())));
         };
     }
 
@@ -62,10 +59,10 @@ public final class MaintenanceDecider {
                 : Optional.of(new Refusal.NoSuchInstance(state.name(), id));
     }
 
-    private static Decision restart(
-            ClusterState state, Maintenance.Restart restart, Observations seen, Instant now, IdGenerator ids) {
+    private static Decision restart(DecisionContext context, CommandDecider decider, Maintenance.Restart restart) {
+        var state = context.state();
         var id = restart.instance();
-        var node = seen.node(id);
+        var node = context.seen().node(id);
         var running = Versions.running(node);
         if (!node.isAttached()) {
             return new Decision.Refused(
@@ -84,6 +81,6 @@ public final class MaintenanceDecider {
                         .map(limit -> running.orElseThrow().isBefore(limit))
                         .orElse(true)
                 && restart.primary().map(wanted -> wanted == state.isLedBy(id)).orElse(true);
-        return applies ? ClusterDecider.decide(state, new ClusterCommand.Restart(id), seen, now, ids) : NOTHING_TO_DO;
+        return applies ? decider.decide(context, new ClusterCommand.Restart(id)) : NOTHING_TO_DO;
     }
 }

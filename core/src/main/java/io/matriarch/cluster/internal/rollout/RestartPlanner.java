@@ -1,7 +1,8 @@
 package io.matriarch.cluster.internal.rollout;
 
-import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.CommandDecider;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.cluster.internal.common.StandbyCondition;
@@ -15,9 +16,7 @@ import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.RolloutStarted;
-import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.host.Standing;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.RestartPlan;
@@ -34,9 +33,6 @@ import java.util.stream.Stream;
 /** Checks the preconditions of a rolling restart or a minor upgrade, and plans it. {@link RolloutProgress} carries the plan out. */
 public final class RestartPlanner {
 
-    /** For a decision that is only looked at. */
-    private static final IdGenerator UNUSED = () -> new OperationId("unused");
-
     private final ClusterState state;
     private final Observations seen;
     private final RestartScope scope;
@@ -48,9 +44,9 @@ public final class RestartPlanner {
     }
 
     /** Accepted without events if no instance needs a restart. */
-    static Decision start(ClusterState state, RestartScope scope, Observations seen, Instant now, IdGenerator ids) {
-        var planner = new RestartPlanner(state, seen, scope);
-        var refusal = ClusterCondition.withoutLeader(state).or(planner::notReady);
+    static Decision start(DecisionContext context, CommandDecider decider, RestartScope scope) {
+        var planner = new RestartPlanner(context.state(), context.seen(), scope);
+        var refusal = ClusterCondition.withoutLeader(context.state()).or(planner::notReady);
         if (refusal.isPresent()) {
             return new Decision.Refused(refusal.get());
         }
@@ -60,13 +56,13 @@ public final class RestartPlanner {
         }
         if (plan.primary().isPresent()
                 && !plan.inPlace()
-                && ClusterDecider.decide(state, new ClusterCommand.Switchover(Optional.empty()), seen, now, UNUSED)
+                && decider.decide(context.asPreview(), new ClusterCommand.Switchover(Optional.empty()))
                         instanceof Decision.Refused noSwitchover) {
             return noSwitchover;
         }
-        var operation = ids.next();
+        var operation = context.ids().next();
         return new Decision.Accepted(
-                Optional.of(operation), List.of(new RolloutStarted(operation, List.of(), Optional.of(plan), now)));
+                Optional.of(operation), List.of(new RolloutStarted(operation, List.of(), Optional.of(plan), context.now())));
     }
 
     public static Decision abort(ClusterState state, Instant now) {

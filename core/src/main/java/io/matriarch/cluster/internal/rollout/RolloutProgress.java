@@ -2,9 +2,9 @@ package io.matriarch.cluster.internal.rollout;
 
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.Streaming;
+import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.NeededStandbys;
-import io.matriarch.cluster.internal.common.OwnAccord;
 import io.matriarch.cluster.internal.common.StandbyCondition;
 import io.matriarch.cluster.internal.common.Versions;
 import io.matriarch.failover.NodeView;
@@ -21,7 +21,6 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.RolloutCompleted;
 import io.matriarch.protocol.event.SwitchoverStarted;
-import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.host.Standing;
@@ -56,23 +55,23 @@ public final class RolloutProgress {
     private final Leadership leader;
     private final Observations seen;
     private final Instant now;
-    private final IdGenerator ids;
+    private final DecisionContext context;
+    private final CommandDecider decider;
     private final Rollout rollout;
 
-    private RolloutProgress(
-            ClusterState state, Leadership leader, Observations seen, Instant now, IdGenerator ids, Rollout rollout) {
-        this.state = state;
+    private RolloutProgress(DecisionContext context, CommandDecider decider, Leadership leader, Rollout rollout) {
+        this.state = context.state();
         this.leader = leader;
-        this.seen = seen;
-        this.now = now;
-        this.ids = ids;
+        this.seen = context.seen();
+        this.now = context.now();
+        this.context = context;
+        this.decider = decider;
         this.rollout = rollout;
     }
 
-    public static List<ClusterEvent> events(
-            ClusterState state, Leadership leader, Observations seen, Instant now, IdGenerator ids) {
-        return state.rollout()
-                .map(rollout -> new RolloutProgress(state, leader, seen, now, ids, rollout).next())
+    public static List<ClusterEvent> events(DecisionContext context, CommandDecider decider, Leadership leader) {
+        return context.state().rollout()
+                .map(rollout -> new RolloutProgress(context, decider, leader, rollout).next())
                 .orElse(List.of());
     }
 
@@ -213,7 +212,6 @@ public final class RolloutProgress {
     }
 
     private boolean awaitsAdmissionBeside(InstanceId next) {
-        var context = new DecisionContext(state, seen, now, ids);
         var others = context.members(id -> !id.equals(next) && Streaming.isConfirmed(state, seen, id));
         return NeededStandbys.awaitAdmission(context, others, rollout.lastStepAt());
     }
@@ -307,7 +305,7 @@ public final class RolloutProgress {
     }
 
     private List<ClusterEvent> carriedOut(ClusterCommand command, String reason) {
-        return switch (OwnAccord.decide(state, command, reason, seen, now, ids)) {
+        return switch (decider.decideAutomatic(context, command, reason)) {
             case Decision.Accepted accepted -> accepted.events();
             case Decision.Refused refused -> await(refused.refusal().sentence());
         };
@@ -315,7 +313,7 @@ public final class RolloutProgress {
 
     /** What is missing may come by itself; an orchestrator that has just recovered has not heard anybody yet. */
     private List<ClusterEvent> await(String what) {
-        return !new RolloutOperation(new DecisionContext(state, seen, now, ids), rollout).isDue(now)
+        return !new RolloutOperation(context, rollout).isDue(now)
                 ? List.of()
                 : giveUp("%s (timed out after %d minutes)".formatted(what, PATIENCE.toMinutes()));
     }

@@ -1,7 +1,7 @@
 package io.matriarch.cluster.internal.site;
 
-import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -42,13 +42,12 @@ public record SiteStatus(
     }
 
     /** Empty for a cluster that belongs to no pair, or is being built. */
-    public static Optional<SiteStatus> of(DecisionContext context) {
+    public static Optional<SiteStatus> of(DecisionContext context, CommandDecider decider) {
         var view = new SiteView(context);
         var state = context.state();
         return view.pair().filter(_ -> state.leader().isPresent()).map(pair -> {
             var request = state.isStandby() ? new SiteRequest.Check(false) : new SiteRequest.Demote(false, false);
-            var decision = ClusterDecider.decide(
-                    state, new ClusterCommand.Site(request, true), context.seen(), context.now(), context.ids());
+            var decision = decider.decide(context, new ClusterCommand.Site(request, true));
             var lag = new SiteLag(view);
             return new SiteStatus(
                     pair.peer(),

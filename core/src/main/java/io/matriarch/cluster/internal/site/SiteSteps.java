@@ -1,6 +1,5 @@
 package io.matriarch.cluster.internal.site;
 
-import io.matriarch.cluster.RunningOperations;
 import io.matriarch.cluster.internal.common.Endings;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.protocol.cluster.InstanceState;
@@ -94,7 +93,7 @@ record SiteSteps(SiteView view) {
 
     List<ClusterEvent> fence(SiteRecord theirs) {
         var why = "%s has been promoted".formatted(view.peer());
-        var events = new ArrayList<>(RunningOperations.endOfWrites(view.context(), why));
+        var events = new ArrayList<>(Endings.endOfWrites(view.context(), why));
         view.state().siteSwitch().ifPresent(running -> events.add(aborted(running, why)));
         events.add(role(
                 SiteRecord.of(theirs.generation(), SiteRole.FENCED),

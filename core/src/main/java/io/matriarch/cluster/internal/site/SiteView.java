@@ -229,7 +229,7 @@ record SiteView(DecisionContext context) {
 
     /** The leader, unless a former one has come back on a later timeline or with more WAL. */
     InstanceId furthest() {
-        var byPosition = Comparator.comparing(this::timelineOf)
+        var byPosition = Comparator.comparingInt(this::timelineOf)
                 .thenComparing(
                         id -> server(id).flatMap(PostgresReport::position).orElse(Lsn.ZERO));
         return promotable()

@@ -1,7 +1,7 @@
 package io.matriarch.cluster.internal.upgrade;
 
 import io.matriarch.cluster.Decision;
-import io.matriarch.cluster.RunningOperations;
+import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.ClusterCondition;
@@ -38,22 +38,25 @@ public final class MajorUpgradeDecider {
     private final Observations seen;
     private final Instant now;
     private final IdGenerator ids;
+    private final DecisionContext context;
+    private final CommandDecider decider;
 
-    private MajorUpgradeDecider(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        this.state = state;
-        this.seen = seen;
-        this.now = now;
-        this.ids = ids;
+    private MajorUpgradeDecider(DecisionContext context, CommandDecider decider) {
+        this.state = context.state();
+        this.seen = context.seen();
+        this.now = context.now();
+        this.ids = context.ids();
+        this.context = context;
+        this.decider = decider;
     }
 
-    public static Decision decide(
-            ClusterState state, UpgradeRequest request, Observations seen, Instant now, IdGenerator ids) {
-        var decider = new MajorUpgradeDecider(state, seen, now, ids);
+    public static Decision decide(DecisionContext context, CommandDecider decider, UpgradeRequest request) {
+        var upgrade = new MajorUpgradeDecider(context, decider);
         return switch (request) {
-            case UpgradeRequest.Start start -> decider.start(start);
-            case UpgradeRequest.Confirm _ -> decider.whenUndecided(decider::confirm);
+            case UpgradeRequest.Start start -> upgrade.start(start);
+            case UpgradeRequest.Confirm _ -> upgrade.whenUndecided(upgrade::confirm);
             case UpgradeRequest.Rollback _ ->
-                decider.cancel().orElseGet(() -> decider.whenUndecided(decider::rollBack));
+                upgrade.cancel().orElseGet(() -> upgrade.whenUndecided(upgrade::rollBack));
         };
     }
 
@@ -62,10 +65,11 @@ public final class MajorUpgradeDecider {
     }
 
     /** What keeps the cluster from going offline now, a reason each. */
-    static List<String> obstacles(ClusterState state, Observations seen, Instant now) {
+    static List<String> obstacles(DecisionContext context, CommandDecider decider) {
+        var state = context.state();
+        var seen = context.seen();
         var reasons = new ArrayList<String>();
-        RunningOperations.refusal(
-                        DecisionContext.preview(state, seen, now),
+        decider.refusal(context.asPreview(),
                         Requested.UPGRADE,
                         other -> !(other instanceof UpgradeOperation))
                 .map(refusal -> refusal instanceof Refusal.NotReady(var _, var why, var _) ? why : refusal.sentence())
@@ -91,7 +95,7 @@ public final class MajorUpgradeDecider {
             return notReady("it is a standby cluster of %s; upgrade the upstream, then build it again"
                     .formatted(state.upstream().orElseThrow()));
         }
-        var obstacles = obstacles(state, seen, now);
+        var obstacles = obstacles(context, decider);
         if (!obstacles.isEmpty()) {
             return notReady(String.join("; ", obstacles));
         }
@@ -182,8 +186,8 @@ public final class MajorUpgradeDecider {
 
     private Optional<Decision> cancel() {
         return state.majorUpgrade()
-                .flatMap(upgrade -> MajorUpgradeProgress.cancel(state, seen, now, ids)
-                        .or(() -> new OfflineUpgrade(state, seen, now, ids).admitDiffering())
+                .flatMap(upgrade -> MajorUpgradeProgress.cancel(context)
+                        .or(() -> new OfflineUpgrade(context).admitDiffering())
                         .map(events -> new Decision.Accepted(Optional.of(upgrade.operation()), events)));
     }
 
@@ -198,7 +202,6 @@ public final class MajorUpgradeDecider {
 
     /** With a member lost, the steps after the start may wait for the fallback's acknowledgements, so it is let in ahead of their end. */
     private Decision confirm(MajorUpgrade upgrade) {
-        var context = new DecisionContext(state, seen, now, ids);
         var fallback =
                 upgrade.plan().fallback().filter(id -> upgrade.holds(id) && LostHosts.isUntouched(upgrade, id)).stream()
                         .toList();
@@ -221,7 +224,7 @@ public final class MajorUpgradeDecider {
     }
 
     private Decision rollBack(MajorUpgrade upgrade) {
-        var rollback = new UpgradeRollback(new DecisionContext(state, seen, now, ids), upgrade);
+        var rollback = new UpgradeRollback(context, upgrade);
         return rollback.obstacle().map(this::notReady).orElseGet(() -> Endings.accepted(rollback.start()));
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.cluster.internal.upgrade;
 
 import io.matriarch.cluster.Reaction;
+import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.common.Endings;
@@ -52,65 +53,69 @@ public final class MajorUpgradeProgress {
     private final Observations seen;
     private final Instant now;
     private final IdGenerator ids;
+    private final DecisionContext context;
 
-    private MajorUpgradeProgress(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        this.state = state;
+    private MajorUpgradeProgress(DecisionContext context) {
+        this.state = context.state();
         this.upgrade = state.majorUpgrade().orElseThrow();
         this.plan = upgrade.plan();
-        this.seen = seen;
-        this.now = now;
-        this.ids = ids;
+        this.seen = context.seen();
+        this.now = context.now();
+        this.ids = context.ids();
+        this.context = context;
     }
 
     /** What takes the place of all other reactions; empty where the upgrade has nothing to do and the cluster is online. */
-    public static Optional<Reaction> react(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+    public static Optional<Reaction> react(DecisionContext context, CommandDecider decider) {
+        var state = context.state();
         if (state.majorUpgrade().isEmpty()) {
             return Optional.empty();
         }
-        var events = new MajorUpgradeProgress(state, seen, now, ids).events();
+        var events = new MajorUpgradeProgress(context).events(decider);
         return events.isEmpty() && !MajorUpgrade.isOffline(state)
                 ? Optional.empty()
                 : Optional.of(new Reaction(events, new TreeSet<>()));
     }
 
     /** Ends an upgrade on request, where that is still possible without a loss. */
-    static Optional<List<ClusterEvent>> cancel(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+    static Optional<List<ClusterEvent>> cancel(DecisionContext context) {
+        var state = context.state();
         var why = "an operator cancelled it";
         var phase = state.majorUpgrade().orElseThrow().phase();
         if (phase == UpgradePhase.CHECKING || phase == UpgradePhase.REHEARSING) {
-            return Optional.of(new MajorUpgradeProgress(state, seen, now, ids).refuse(why));
+            return Optional.of(new MajorUpgradeProgress(context).refuse(why));
         }
         if (phase == UpgradePhase.STOPPING) {
             var primary = state.majorUpgrade().orElseThrow().plan().primary();
             return Optional.of(
-                    new OfflineUpgrade(state, seen, now, ids).giveUp(why + "; " + Endings.afterShutdown(primary)));
+                    new OfflineUpgrade(context).giveUp(why + "; " + Endings.afterShutdown(primary)));
         }
         return phase == UpgradePhase.UPGRADING || phase == UpgradePhase.LINKING
-                ? Optional.of(new OfflineUpgrade(state, seen, now, ids).abort(why))
+                ? Optional.of(new OfflineUpgrade(context).abort(why))
                 : Optional.empty();
     }
 
-    private List<ClusterEvent> events() {
-        var offline = new OfflineUpgrade(state, seen, now, ids);
+    private List<ClusterEvent> events(CommandDecider decider) {
+        var offline = new OfflineUpgrade(context);
         return switch (upgrade.phase()) {
             case CHECKING -> checking();
-            case REHEARSING -> rehearsing();
+            case REHEARSING -> rehearsing(decider);
             case STOPPING -> offline.stopping();
             case UPGRADING -> offline.upgrading();
             case LINKING -> offline.linking();
             case STARTING -> offline.starting();
             case ABORTING -> offline.aborting();
-            case ROLLING_BACK -> new UpgradeRollback(context(), upgrade).stopping();
+            case ROLLING_BACK -> new UpgradeRollback(context, upgrade).stopping();
             case RESTARTING ->
                 UpgradeRollback.wasStarted(upgrade)
-                        ? new UpgradeRollback(context(), upgrade).restarting()
+                        ? new UpgradeRollback(context, upgrade).restarting()
                         : offline.restarting();
             case ANALYZING -> orRejoin(() -> onLeader(UpgradeStep.ANALYZE, this::updateExtensions));
             case EXTENSIONS -> orRejoin(() -> onLeader(UpgradeStep.EXTENSIONS, this::backUp));
             case BACKUP -> orRejoin(this::afterBackup);
             case UNCONFIRMED -> orRejoin(List::of);
             case CLOSING ->
-                orRejoin(() -> FirstClone.awaitedBy(context(), upgrade)
+                orRejoin(() -> FirstClone.awaitedBy(context, upgrade)
                         .map(FirstClone::events)
                         .orElse(List.of()));
             case CONFIRMING -> orRejoin(this::confirming);
@@ -137,7 +142,7 @@ public final class MajorUpgradeProgress {
                 .at(now, "rehearsing on the schema of " + plan.primary()));
     }
 
-    private List<ClusterEvent> rehearsing() {
+    private List<ClusterEvent> rehearsing(CommandDecider decider) {
         if (!state.isLedBy(plan.primary())) {
             return refuse(plan.primary() + " is no longer the primary");
         }
@@ -165,11 +170,11 @@ public final class MajorUpgradeProgress {
                     "dry run: the upgrade to PostgreSQL %s would work%s; nothing was changed"
                             .formatted(plan.to(), conditions));
         }
-        return plan.objectionTo(result.get()).map(this::refuse).orElseGet(this::goOffline);
+        return plan.objectionTo(result.get()).map(this::refuse).orElseGet(() -> goOffline(decider));
     }
 
-    private List<ClusterEvent> goOffline() {
-        var obstacles = MajorUpgradeDecider.obstacles(state, seen, now);
+    private List<ClusterEvent> goOffline(CommandDecider decider) {
+        var obstacles = MajorUpgradeDecider.obstacles(context, decider);
         if (!upgrade.results().keySet().equals(state.instances().keySet())
                 || plan.fallback().filter(id -> state.instance(id).isEmpty()).isPresent()) {
             return refuse("the members have changed since the check");
@@ -177,7 +182,7 @@ public final class MajorUpgradeProgress {
         if (!obstacles.isEmpty()) {
             return isDue() ? refuse(String.join("; ", obstacles)) : List.of();
         }
-        return new StandbyReaders(new Drain(context(), upgrade.operation(), plan.primary()), upgrade.since())
+        return new StandbyReaders(new Drain(context, upgrade.operation(), plan.primary()), upgrade.since())
                 .then(
                         List.of(move(UpgradePhase.STOPPING)
                                 .inNextEpoch(seen)
@@ -187,13 +192,13 @@ public final class MajorUpgradeProgress {
     }
 
     /** The drain of that instance, once the upgrade waits for nothing else to go offline. */
-    public static Optional<Drain> drain(DecisionContext context, InstanceId id) {
+    public static Optional<Drain> drain(DecisionContext context, CommandDecider decider, InstanceId id) {
         return context.state()
                 .majorUpgrade()
                 .filter(upgrade -> upgrade.phase() == UpgradePhase.REHEARSING
                         && !upgrade.plan().dryRun()
                         && upgrade.result(id, UpgradeStep.REHEARSE).isPresent()
-                        && MajorUpgradeDecider.obstacles(context.state(), context.seen(), context.now())
+                        && MajorUpgradeDecider.obstacles(context, decider)
                                 .isEmpty())
                 .map(upgrade -> new StandbyReaders(new Drain(context, upgrade.operation(), id), upgrade.since()))
                 .filter(readers -> !readers.areAwaited())
@@ -201,12 +206,12 @@ public final class MajorUpgradeProgress {
     }
 
     /** Whether a rehearsed upgrade waits for something else than its drain. It ends no reader meanwhile. */
-    public static boolean isHeldUp(DecisionContext context) {
+    public static boolean isHeldUp(DecisionContext context, CommandDecider decider) {
         return context.state()
                 .majorUpgrade()
                 .filter(upgrade -> upgrade.phase() == UpgradePhase.REHEARSING
                         && upgrade.orders().isEmpty()
-                        && drain(context, upgrade.plan().primary()).isEmpty())
+                        && drain(context, decider, upgrade.plan().primary()).isEmpty())
                 .isPresent();
     }
 
@@ -337,7 +342,7 @@ public final class MajorUpgradeProgress {
         var isBack = plan.fallback()
                 .flatMap(state::instance)
                 .map(fallback -> fallback.membership() == Membership.JOINED
-                        || (cannotRejoin(fallback.id()) && context().primaryServes()))
+                        || (cannotRejoin(fallback.id()) && context.primaryServes()))
                 .orElse(true);
         return isBack
                 ? close(
@@ -348,7 +353,7 @@ public final class MajorUpgradeProgress {
 
     /** Such a member is left to the cleanup, which has an exit for it. */
     private boolean cannotRejoin(InstanceId id) {
-        return context().isLost(id)
+        return context.isLost(id)
                 || Optional.ofNullable(upgrade.results().get(id))
                         .filter(last -> last.step() != UpgradeStep.LINK && !last.foundMismatch())
                         .flatMap(StepResult::failure)
@@ -395,7 +400,7 @@ public final class MajorUpgradeProgress {
 
     /** Only the host that ran pg_upgrade has the new files, and commits may be waiting for the member that asks for them. */
     private Optional<ClusterEvent> withoutArchive(InstanceId id) {
-        return upgrade.orders().get(id) == UpgradeStep.LINK && context().isLost(plan.primary())
+        return upgrade.orders().get(id) == UpgradeStep.LINK && context.isLost(plan.primary())
                 ? replacing(
                         id,
                         UpgradeStep.DISCARD,
@@ -406,13 +411,9 @@ public final class MajorUpgradeProgress {
 
     /** A member gives up its data directory only while there is a primary to clone. */
     private Optional<ClusterEvent> replacing(InstanceId id, UpgradeStep step, String why) {
-        return context().primaryServes()
+        return context.primaryServes()
                 ? Optional.of(move(upgrade.phase()).order(List.of(id), step).at(now, why))
                 : Optional.empty();
-    }
-
-    private DecisionContext context() {
-        return new DecisionContext(state, seen, now, ids);
     }
 
     private UpgradeMove move(UpgradePhase phase) {
@@ -420,6 +421,6 @@ public final class MajorUpgradeProgress {
     }
 
     private boolean isDue() {
-        return new UpgradeOperation(context(), upgrade).isDue(now);
+        return new UpgradeOperation(context, upgrade).isDue(now);
     }
 }

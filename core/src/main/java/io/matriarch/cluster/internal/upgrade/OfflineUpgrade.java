@@ -18,7 +18,6 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.MajorUpgradeEnded;
 import io.matriarch.protocol.event.StandbySetChosen;
-import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
@@ -57,15 +56,15 @@ final class OfflineUpgrade {
     private final Instant now;
     private final DecisionContext context;
 
-    OfflineUpgrade(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        this.state = state;
+    OfflineUpgrade(DecisionContext context) {
+        this.state = context.state();
         this.upgrade = state.majorUpgrade().orElseThrow();
         this.plan = upgrade.plan();
         this.primary = plan.primary();
-        this.seen = seen;
+        this.seen = context.seen();
         this.timings = Timings.of(state.settings());
-        this.now = now;
-        this.context = new DecisionContext(state, seen, now, ids);
+        this.now = context.now();
+        this.context = context;
     }
 
     /** No file has been touched and the standbys run: as after an aborted switchover, the failover policy finds the next primary. */

@@ -187,7 +187,7 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
         var loses = upgrade.phase().isOffline()
                 ? "no commit; the primary was told to shut down, and writes wait until the old version runs again"
                 : Ending.NOTHING;
-        return MajorUpgradeProgress.cancel(context.state(), context.seen(), context.now(), context.ids())
+        return MajorUpgradeProgress.cancel(context)
                 .map(events -> Ending.through(id(), events, loses));
     }
 
@@ -333,7 +333,7 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
     }
 
     private OfflineUpgrade offline() {
-        return new OfflineUpgrade(context.state(), context.seen(), context.now(), context.ids());
+        return new OfflineUpgrade(context);
     }
 
     private UpgradeMove move(UpgradePhase phase) {

@@ -57,7 +57,7 @@ public final class UpgradeRollback {
         this.now = context.now();
         this.upgrade = upgrade;
         this.plan = upgrade.plan();
-        this.offline = new OfflineUpgrade(state, seen, now, context.ids());
+        this.offline = new OfflineUpgrade(context);
     }
 
     /** In an offline phase: whether it belongs to a rollback, or to the way back from one. */

@@ -4,7 +4,9 @@ import static io.matriarch.testing.Scene.aCluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -215,8 +217,7 @@ class RolloutProgressTest {
         var switchover = (SwitchoverStarted) last(scene);
         scene.happened(new SwitchoverAbandoned(switchover.operation(), new Epoch(2), "no checkpoint", scene.now()));
         var state = scene.state();
-        assertThat(RolloutProgress.events(
-                        state, state.leader().orElseThrow(), scene.seen(), scene.now(), () -> new OperationId("none")))
+        assertThat(RolloutProgress.events(new DecisionContext(state, scene.seen(), scene.now(), () -> new OperationId("none")), ClusterDecider.RULES, state.leader().orElseThrow()))
                 .singleElement()
                 .isInstanceOfSatisfying(
                         RolloutAbandoned.class,
