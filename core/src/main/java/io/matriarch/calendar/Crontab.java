@@ -19,7 +19,7 @@ public final class Crontab {
 
     private static final CronParser PARSER = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
 
-    /** Five fields, perhaps a user, and a program of that name with or without a type. */
+    /** Five time fields, an optional user, and {@code pg-backup} with an optional type. */
     private static final Pattern BACKUP = Pattern.compile(
             "\\s*(\\S+(?:\\s+\\S+){4})(?:\\s+[a-z_][a-z0-9_-]*)?\\s+(?:/\\S*/)?pg-backup(?:\\s+(full|diff|incr))?\\s*");
 
@@ -35,14 +35,14 @@ public final class Crontab {
         }
     }
 
-    /** When it was time last, by {@code now}, in UTC. */
+    /** The last of these times up to {@code now}, in UTC. */
     public static Optional<Instant> last(String times, Instant now) {
         return ExecutionTime.forCron(PARSER.parse(times))
                 .lastExecution(now.plusNanos(1).atZone(ZoneOffset.UTC))
                 .map(ZonedDateTime::toInstant);
     }
 
-    /** The backups that a line orders; empty when it is about something else. */
+    /** The backup schedule of a crontab line; empty if it runs another program. */
     public static Optional<BackupSchedule.Entry> backup(String line) {
         var match = BACKUP.matcher(line);
         return match.matches()
@@ -50,7 +50,7 @@ public final class Crontab {
                 : Optional.empty();
     }
 
-    /** As the program itself does it, without a word. */
+    /** Without a type, {@code pg-backup} takes an incremental backup. */
     private static BackupType type(@Nullable String word) {
         return switch (word) {
             case "full" -> BackupType.FULL;

@@ -45,7 +45,7 @@ public final class AgentReactions {
                 : Reaction.none();
     }
 
-    /** Every epoch is in etcd before a member hears of it, unless etcd was restored from a snapshot. */
+    /** Every epoch is in etcd before a member receives it, unless etcd was restored from a snapshot. */
     private static boolean isOutdated(ClusterState state, Observations seen) {
         return seen.nodes().values().stream()
                 .flatMap(node -> node.report().stream())
@@ -60,7 +60,9 @@ public final class AgentReactions {
                         seen.startedAt().plus(Timings.of(state.settings()).silence()));
     }
 
-    /** Whether an agent records the end of this task. It starts none but the restart of a crashed leader. */
+    /**
+     * Whether an agent records the end of this task. The only task that it starts is the restart of a crashed primary.
+     */
     static boolean supervises(InstanceTask task) {
         return !task.kind().removes() && task.kind() != TaskKind.RESTORE;
     }
@@ -71,9 +73,9 @@ public final class AgentReactions {
     }
 
     /**
-     * What the members are told now.
+     * The assignments and tasks to send to the members.
      *
-     * @param before what this decider told them last: it stands for a member that must not be told yet
+     * @param before what this decider sent last; it stays in force for a member that must not be told yet
      * @param requestReports whether the policy waits for fresh reports
      */
     public static AgentOrders orders(

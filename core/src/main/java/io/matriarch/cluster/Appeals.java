@@ -18,8 +18,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Carries what a leader without etcd asks ({@link Appeal}) to all other members, and their consent back to it. By carrying it the
- * orchestrator confirms, too: it does so only for the leader of the journal, and while no change of leader is under way.
+ * Relays the failsafe request ({@link Appeal}) of a primary without etcd to all other members, and their
+ * acknowledgements back. Relaying is the orchestrator's own acknowledgement, so it does so only for the journal's
+ * primary, and not during a change of primary.
  */
 final class Appeals {
 
@@ -32,7 +33,7 @@ final class Appeals {
         this.seen = seen;
     }
 
-    /** What is to be told to whom, by what agents have said last. */
+    /** The messages to send, by the agents' last reports. */
     static SortedMap<InstanceId, ToAgent> messages(ClusterState state, Observations seen) {
         var appeals = new Appeals(state, seen);
         for (var id : state.instances().keySet()) {
@@ -57,8 +58,8 @@ final class Appeals {
     }
 
     /**
-     * Whether the leader that has asked cannot go on by it any more, though nobody is there to say so: no process of it was left, or its
-     * agent knows of a later epoch and its server accepts no writes.
+     * Whether the primary that asked can no longer rely on its request, though it cannot withdraw it: it was fenced, or
+     * its agent knows a later epoch and its server accepts no writes.
      */
     private boolean isOver(Appeal appeal) {
         var leader = seen.node(appeal.leader());
@@ -80,7 +81,10 @@ final class Appeals {
         }
     }
 
-    /** A frozen primary may be able to send but not to receive. New promises to it would then delay its failover beyond {@code pg_rto}. */
+    /**
+     * A frozen primary may be able to send but not to receive. New acknowledgements would then delay its failover
+     * beyond {@code pg_rto}.
+     */
     private boolean isAboutToBeReplaced(InstanceId primary) {
         return !state.paused()
                 && seen.key() instanceof LeaderKey.Absent
@@ -104,7 +108,7 @@ final class Appeals {
                         .isPresent();
     }
 
-    /** Each may have consented to another one of the row: the oldest holds for all. */
+    /** Members may have acknowledged different requests of the series. The oldest is valid for all. */
     private void ask(Appeal appeal) {
         var consents = new ArrayList<Appeal>();
         var others = others(appeal);

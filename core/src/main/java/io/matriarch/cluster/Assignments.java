@@ -30,8 +30,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What every instance shall be, derived from the state alone. So a restarted orchestrator gives the same assignments, and an
- * unfinished change goes on where it was.
+ * The role of every instance, derived from the state alone. So a restarted orchestrator gives the same assignments, and
+ * an unfinished change continues where it was.
  */
 public final class Assignments {
 
@@ -41,7 +41,7 @@ public final class Assignments {
         this.state = state;
     }
 
-    /** The assignment of {@code instance}; empty when it has to wait for the first leader, or the journal is outdated. */
+    /** The assignment of {@code instance}; empty while it waits for the first primary, or the journal is outdated. */
     public static Optional<Assignment> of(ClusterState state, InstanceId instance) {
         return new Assignments(state).of(instance);
     }
@@ -99,7 +99,7 @@ public final class Assignments {
                 .orElse(relayed);
     }
 
-    /** In an adoption or a release the set is Patroni's. */
+    /** During {@code adopt} and {@code release}, Patroni manages the synchronous set. */
     private Optional<Boolean> maintainsSetInPause() {
         return state.handsOff()
                 .filter(_ -> state.handover().isEmpty()
@@ -196,9 +196,9 @@ public final class Assignments {
     }
 
     /**
-     * Nothing changes for anybody before the old leader has written its checkpoint. Then all accept the epoch, and go on receiving from the
-     * old leader until it has stopped. The others may stream from the successor after that, without a question: while clients wait, it has
-     * other things to do than to answer.
+     * No assignment changes before the old primary has written its checkpoint. Then all members accept the epoch, and
+     * stream from the old primary until it has stopped. After that they may stream from the successor without a
+     * compatibility check, which would take its time while clients wait.
      */
     private Assignment duringSwitchover(LeadershipChange.Switchover change, InstanceId id) {
         if (change.isBeingPrepared()) {
@@ -224,7 +224,7 @@ public final class Assignments {
                 : next.having(all);
     }
 
-    /** All that the old leader has written, and has itself. */
+    /** All WAL of the old primary, which that one also has itself. */
     private Optional<SharedWal> all(Lsn end) {
         return state.leader().map(old -> new SharedWal(old.epoch(), old.timeline(), end).with(List.of(old.instance())));
     }
@@ -254,7 +254,10 @@ public final class Assignments {
                 .withSite(state.settings().declared(NamedSetting.SITE_RECORD).flatMap(SiteRecord::parse));
     }
 
-    /** No promotion takes less than 2. A leader whose promotion was not reported may still have to take the number that was spent on it. */
+    /**
+     * A promotion takes at least timeline 2. A primary whose promotion was not reported may still have to take the
+     * number that was reserved for it.
+     */
     private Optional<Timeline> leastTimeline() {
         return TimelineNumbers.reserved(state)
                 .or(() -> state.spentTimeline().filter(_ -> !state.isStandby()))

@@ -79,7 +79,7 @@ final class CandidateReplay {
                         .isPresent();
     }
 
-    /** Then no standby was detached before, and it is this order that takes them from the old primary. */
+    /** A forced failover has detached no standby, so it is this assignment that takes them from the old primary. */
     private static boolean isForced(LeadershipChange change) {
         return change instanceof LeadershipChange.Failover failover
                 && failover.revokedAt().isEmpty();

@@ -20,12 +20,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A primary to which no standby can open a connection serves no new client either. It hands over to a standby that all the others reach, so a
- * firewall that closes every member causes no switchover.
+ * A primary to which no standby can open a connection serves no new client either. It switches over to a standby that
+ * all the others reach, so a firewall that closes every member causes no switchover.
  */
 final class ClosedPrimarySwitchover {
 
-    /** Also keeps a primary from being left twice in a row. */
+    /** The least time between two attempts on the same primary. */
     private static final Duration AGAIN = Duration.ofMinutes(10);
 
     private ClosedPrimarySwitchover() {}

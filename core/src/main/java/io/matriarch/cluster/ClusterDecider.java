@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What each command of an operator leads to. Pure: whatever it answers, nothing has happened yet. */
+/** Decides each command of an operator. It is pure: it only returns events. */
 public final class ClusterDecider {
 
     /** What features are given to ask for the answers of other features. */

@@ -52,12 +52,12 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * What follows from what was seen, one step at a time: the same state, observations and time give the same answer, and once its
- * events are in the state it answers with the next step, or nothing.
+ * Decides what follows from the observations, one step at a time. The same state, observations and time give the same
+ * answer. Once its events are in the state, it answers with the next step, or nothing.
  */
 public final class ClusterReactions {
 
-    /** A wait shorter than this is no news. */
+    /** A shorter wait is not recorded. */
     static final Duration LONG_WAIT = Duration.ofSeconds(3);
 
     private static final Duration NEWS_AGAIN_AFTER = Duration.ofMinutes(1);
@@ -67,7 +67,7 @@ public final class ClusterReactions {
     private final Observations seen;
     private final Instant now;
     private final IdGenerator ids;
-    /** Whether an agent decides, which leaves everything but failover, rejoin and {@link Relief} to an orchestrator. */
+    /** Whether an agent decides. It does only failover, rejoin and the switchover from a full disk. */
     private final boolean byAgent;
 
     private ClusterReactions(ClusterState state, Observations seen, Instant now, IdGenerator ids, boolean byAgent) {
@@ -166,7 +166,10 @@ public final class ClusterReactions {
         return ended.isEmpty() && !byAgent ? TaskProgress.expired(state, seen, now) : ended;
     }
 
-    /** The suspicion remembers who was tried in vain, and a failover that an operator has begun has none. */
+    /**
+     * The suspicion records the candidates that have failed, and a failover that an operator started has no suspicion
+     * yet.
+     */
     private Reaction withSuspicion(Reaction progress) {
         if (state.suspicion().isPresent()
                 || progress.events().stream().noneMatch(FailoverAbandoned.class::isInstance)) {
@@ -184,7 +187,10 @@ public final class ClusterReactions {
         return LeaderCondition.of(state, leader, seen, Timings.of(state.settings()), now);
     }
 
-    /** The first leader takes an epoch that etcd has not seen, so etcd has to have answered. A member that has not reported may have data. */
+    /**
+     * The first primary takes an epoch that etcd has not seen, so etcd has to have answered. A member that has not
+     * reported may have data.
+     */
     private Reaction bootstrap() {
         if (seen.key() instanceof LeaderKey.Unknown) {
             return new Reaction(List.of(), new TreeSet<>(List.of(Assessment.Need.LEADER_KEY)));
@@ -267,7 +273,7 @@ public final class ClusterReactions {
         };
     }
 
-    /** Also of one that nobody suspected, but whose promotion nobody heard of: the journal does not say yet which timeline it writes. */
+    /** Also records the timeline of an unsuspected primary whose promotion was not reported. */
     private Optional<ClusterEvent> trust(Leadership leader) {
         var timeline = unknownTimeline(leader);
         return state.suspicion()
@@ -277,7 +283,10 @@ public final class ClusterReactions {
                 .map(why -> new LeaderRecovered(leader.epoch(), leader.instance(), why, timeline, now));
     }
 
-    /** One that has just been promoted has not seen yet which it writes, and nobody else may have heard of the promotion. */
+    /**
+     * A server that was just promoted has not reported its new timeline yet, and this may be the only chance to record
+     * it.
+     */
     private boolean isAboutToTellItsTimeline(Leadership leader) {
         return seen.node(leader.instance())
                 .postgres()
@@ -285,7 +294,7 @@ public final class ClusterReactions {
                 .isPresent();
     }
 
-    /** Of one whose promotion nobody heard of. */
+    /** The primary's timeline, if it is not the journal's because its promotion was not reported. */
     private Optional<Timeline> unknownTimeline(Leadership leader) {
         return seen.node(leader.instance())
                 .postgres()
@@ -305,7 +314,7 @@ public final class ClusterReactions {
             return Optional.empty();
         }
         var node = seen.node(leader.instance());
-        // Who has just begun to look may have found it stopped, and never seen it well.
+        // A decider that has just started may have found it stopped, and never seen it healthy.
         var lastWellAt = (state.isStandby() ? node.lastHeldAt() : node.lastWellAt())
                 .or(node::stoppedSince)
                 .orElse(now);
@@ -341,7 +350,7 @@ public final class ClusterReactions {
         };
     }
 
-    /** An instance has one work at a time: what was begun there ends, so that whoever waits for it hears of that. */
+    /** An instance has one task at a time. The running one fails, so that a caller that waits for it gets an answer. */
     private List<ClusterEvent> restart(Leadership leader, Assessment.RestartLeader restart) {
         var events = new ArrayList<ClusterEvent>();
         state.instance(leader.instance())
@@ -388,7 +397,10 @@ public final class ClusterReactions {
         return !known && !wasRecordedLately(suspected, refuse.code());
     }
 
-    /** Figures in a reason change all the time, and etcd may answer off and on: each code is news once a minute. */
+    /**
+     * Figures in a reason change all the time, and etcd may answer off and on, so each code is recorded at most once a
+     * minute.
+     */
     private boolean wasRecordedLately(ClusterState suspected, String code) {
         return suspected
                 .suspicion()

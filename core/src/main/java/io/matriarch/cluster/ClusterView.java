@@ -21,11 +21,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A cluster as it is now: what the journal says and what was observed beside it.
+ * A cluster's state by the journal, together with the latest observations.
  *
  * @param sequence the sequence number of the last event in {@code state}
- * @param archives the repositories of backups, by the instance that has seen them
- * @param parameters what each server that runs makes of the declared ones
+ * @param archives the backup repositories, by the instance that reports them
+ * @param parameters how each running server has applied the declared parameters
  * @param live absent in a view that no actor has made
  */
 public record ClusterView(
@@ -52,7 +52,7 @@ public record ClusterView(
         this(state, sequence, rows, archives, parameters, Optional.empty());
     }
 
-    /** One without backups, whose servers say nothing of their parameters. */
+    /** Without backups and parameter reports. */
     public ClusterView(ClusterState state, long sequence, List<Row> rows) {
         this(state, sequence, rows, new TreeMap<>(), new TreeMap<>());
     }
@@ -61,9 +61,10 @@ public record ClusterView(
      * One instance as {@code matriarch list} shows it.
      *
      * @param role {@code leader}, {@code replica}, or {@code standby_leader} of a standby cluster
-     * @param state running (a leader), streaming (a replica that streams, caught up and confirmed), or what else is the case:
-     *     delayed (one that applies late what it has before it streams again), starting, cloning, rewinding, stopped, crashed, lagging, unreachable ...
-     * @param lagBytes how far a replica is behind the leader; 0 for the leader
+     * @param state running (a primary), streaming (a replica that has caught up, confirmed by the primary), delayed (a
+     *     delayed replica that replays its WAL before it streams again), starting, cloning, rewinding, stopped,
+     *     crashed, lagging, unreachable...
+     * @param lagBytes how far a replica is behind the primary; 0 for the primary
      * @param epoch the epoch that the instance has accepted
      * @param note progress or what is wrong, for people
      * @param advice lasting limits of its host, with their remedy

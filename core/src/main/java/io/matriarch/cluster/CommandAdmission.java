@@ -36,7 +36,8 @@ final class CommandAdmission {
         var superseded = new ArrayList<ClusterEvent>();
         var answer = Optional.<Ending>empty();
         for (var operation : RunningOperations.in(context)) {
-            // An adoption ends a change of leader, which cannot end by itself while the journal is in doubt.
+            // Recovering the journal ends a change of primary, which cannot end by itself while the journal is in
+            // doubt.
             if (operation instanceof LeaderChangeOperation
                     && answer.stream()
                             .flatMap(ending -> ending.events().stream())

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What came of a command. */
+/** The answer to a command. */
 public sealed interface CommandAnswer {
 
     /** The answer to a dry run: the events are numbered as if they followed {@code sequence}, and are not in the journal. */
@@ -23,7 +23,7 @@ public sealed interface CommandAnswer {
     }
 
     /**
-     * Persisted and under way or done.
+     * Its events are persisted; its operation is running or done.
      *
      * @param warning what the caller might expect and does not get
      * @param destroys what the command would destroy; present only in the answer to a dry run
@@ -50,7 +50,7 @@ public sealed interface CommandAnswer {
             this(operation, events, sequence, warning, destroys, Optional.empty());
         }
 
-        /** Of a command that is no dry run. */
+        /** For a command that is not a dry run. */
         public Accepted(
                 Optional<OperationId> operation, List<Recorded> events, long sequence, Optional<String> warning) {
             this(operation, events, sequence, warning, Optional.empty());
@@ -78,7 +78,10 @@ public sealed interface CommandAnswer {
             return new Accepted(operation, events, sequence, Optional.of(text), destroys, plan);
         }
 
-        /** The same with that plan, whose warnings and, in a dry run, destructions also fill the fields of their own. */
+        /**
+         * The same with that plan. Its warnings, and in a dry run its destructions, are also copied to their own
+         * fields.
+         */
         public Accepted planned(Plan made, boolean dryRun) {
             return new Accepted(
                     operation,

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A failover promotes a member with damaged pages if only that one has every commit. It hands over once a sound standby has caught up. */
+/**
+ * A failover promotes a member with damaged pages if only that one has every commit. It switches over once an undamaged
+ * standby has caught up.
+ */
 final class DamagedPrimary {
 
     /** Each attempt that is aborted has interrupted the writes. */

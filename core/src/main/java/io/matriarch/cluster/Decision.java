@@ -6,13 +6,13 @@ import io.matriarch.protocol.id.OperationId;
 import java.util.List;
 import java.util.Optional;
 
-/** What a command leads to. */
+/** The decision on a command. */
 public sealed interface Decision {
 
     /**
-     * It is carried out: the events say how. What has to be done outside follows from the state they make.
+     * The command is accepted. The work on the hosts follows from the state that these events lead to.
      *
-     * @param operation set when something was begun that ends later
+     * @param operation set if the command has started something that ends later
      */
     record Accepted(Optional<OperationId> operation, List<ClusterEvent> events) implements Decision {
         public Accepted {
@@ -20,6 +20,6 @@ public sealed interface Decision {
         }
     }
 
-    /** It is not. */
+    /** The command is refused. */
     record Refused(Refusal refusal) implements Decision {}
 }

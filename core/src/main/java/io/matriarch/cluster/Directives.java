@@ -29,8 +29,8 @@ final class Directives {
     private Directives() {}
 
     /**
-     * The work to perform on an instance now, in the epoch of its assignment: an agent performs nothing of another. Data is
-     * deleted only after its server is at rest.
+     * The task to perform on an instance, in the epoch of its assignment: an agent refuses a task of another epoch.
+     * Data is deleted only after its server has stopped.
      */
     static Optional<ToAgent.Perform> work(ClusterState state, Observations seen, InstanceState instance) {
         var node = seen.node(instance.id());
@@ -62,7 +62,7 @@ final class Directives {
         return state.change().map(LeadershipChange::subject).orElse(SitePair.LINK);
     }
 
-    /** What an instance does for its clients now. They are held only when nothing else is left to wait for. */
+    /** The drain order of an instance. Its clients are held only when nothing else is left to wait for. */
     static Optional<DrainOrder> drain(DecisionContext context, InstanceState instance) {
         var id = instance.id();
         return checkpointAhead(context.state(), id)
@@ -103,7 +103,10 @@ final class Directives {
         return sent.work() != ToAgent.Work.CHECKPOINT && !running.equals(Optional.of(sent.operation()));
     }
 
-    /** For work that has ended in the journal before it did on the host, and for restored data that are not going to be used. */
+    /**
+     * For a task that has ended in the journal before it did on the host, and for restored data that are not going to
+     * be used.
+     */
     static Optional<ToAgent> cancellation(ClusterState state, NodeView node, ToAgent.Perform sent) {
         var isNeeded = sent.work() == ToAgent.Work.RESTORE
                 ? state.change()

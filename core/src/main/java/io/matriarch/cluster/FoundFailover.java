@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A failover that an orchestrator may have found in its journal. The one that decided it may have died before it told anybody: then the old
- * leader may have restarted where it is, and have led on for long.
+ * A failover that an orchestrator may have recovered from its journal. The one that decided it may have died before
+ * telling any agent. The old primary may then have restarted in place, and served for a long time.
  *
- * @param replaced who led before and has to be out; empty when that does not matter
+ * @param replaced the old primary, if it has to be fenced
  */
 record FoundFailover(
         ClusterState state,
@@ -28,7 +28,7 @@ record FoundFailover(
         LeadershipChange.Failover change,
         Optional<InstanceId> replaced) {
 
-    /** Whether somebody may be told of it by now: all who have a say in that are heard first, for a bounded time. */
+    /** Whether agents may be told yet. The old primary and the other candidates report first, for a bounded time. */
     boolean isDue() {
         if (isHeardLongEnough()) {
             return true;
@@ -42,7 +42,7 @@ record FoundFailover(
         return !now.isBefore(seen.startedAt().plus(timings.silence()));
     }
 
-    /** Whether it was decided before this orchestrator had heard anything. */
+    /** Whether it was decided before this orchestrator started. */
     private boolean isFound() {
         return !change.startedAt().isAfter(seen.startedAt());
     }
@@ -62,7 +62,7 @@ record FoundFailover(
         return rivals().allMatch(id -> seen.node(id).word().isPresent());
     }
 
-    /** Who else could lead, but for the old leader. */
+    /** The other promotable members, without the old primary. */
     private Stream<InstanceId> rivals() {
         return state.instances().values().stream()
                 .filter(instance ->
@@ -72,8 +72,8 @@ record FoundFailover(
     }
 
     /**
-     * Whether the old leader has led on since, and is gone again: who was chosen may lack what was acknowledged meanwhile, and another has
-     * it, or the old leader's own disk. What the chosen one had said before is no answer to that: it may have all of it by now.
+     * Why the candidate may lack acknowledged commits: the old primary has served since, and it or another member has
+     * more WAL. An older report of the candidate does not count, because it may have caught up.
      */
     Optional<String> outrun() {
         return ahead().filter(rival -> isHeardLongEnough() || isHeardSince(rival))
@@ -88,7 +88,7 @@ record FoundFailover(
                 .isPresent();
     }
 
-    /** Who has more than the one that was chosen before this orchestrator began, by their last words. */
+    /** A member that reports more WAL than a candidate that was chosen before this orchestrator started. */
     private Optional<InstanceId> ahead() {
         var thoughtLost = state.suspicion().isPresent() && change.restored().isEmpty();
         return replaced.filter(_ -> thoughtLost && isFound())
@@ -100,7 +100,7 @@ record FoundFailover(
                                 .findFirst()));
     }
 
-    /** The server of {@code id}, if it accepts no writes and nobody has told its agent of the change. */
+    /** The server of {@code id}, if it accepts no writes and its agent has not received the change. */
     private Optional<PostgresReport> unaware(InstanceId id) {
         return seen.node(id)
                 .word()

@@ -331,13 +331,13 @@ public final class HandoverProgress {
                 .isPresent();
     }
 
-    /** What the agent or its connection says is in the way, or else {@code otherwise}. */
+    /** The obstacle that the agent or its connection reports, or else {@code otherwise}. */
     private Optional<String> unless(InstanceId id, boolean done, String otherwise) {
         var node = seen.node(id);
         if (node.contact() instanceof Contact.Detached detached) {
             return Optional.of("its agent is unreachable: " + detached.why());
         }
-        // Agents that an earlier release has stopped were never heard to go.
+        // The observations can still hold a report of an agent that an earlier {@code release} has stopped.
         if (!node.reportedAfter(handover.startedAt())) {
             return Optional.of("its agent has not reported yet");
         }

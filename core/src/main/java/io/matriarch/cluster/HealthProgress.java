@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What instances suffer from that run, and when they do no more. Who cannot be heard is as it was last heard. */
+/** Records when a health condition of an instance begins and ends. An unreachable instance keeps its last one. */
 final class HealthProgress {
 
     /** Every bulk load makes standbys lag for some seconds. */
@@ -45,7 +45,10 @@ final class HealthProgress {
         return events;
     }
 
-    /** What load causes for moments is recorded only when it stays, and so is every recovery: else a flapping condition floods the journal. */
+    /**
+     * A condition that load can cause for a moment is recorded only when it lasts, and so is every recovery. Otherwise
+     * a flapping condition floods the journal.
+     */
     private static Duration wait(ClusterState state, AgentReport report) {
         if (damage(report).isPresent()) {
             return Duration.ZERO;

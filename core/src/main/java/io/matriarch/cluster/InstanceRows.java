@@ -59,7 +59,7 @@ final class InstanceRows {
                 .toList();
     }
 
-    /** The journal's leader is not to be relied on, so the role follows the leader key. */
+    /** The journal's primary may be outdated, so the role follows the leader key. */
     private static Row unmanaged(ClusterState state, Observations seen, Row row, String why) {
         var isAttached = seen.node(row.instance()).isAttached();
         return row.with()
@@ -71,7 +71,7 @@ final class InstanceRows {
                 .build();
     }
 
-    /** What each server that runs makes of the declared parameters. */
+    /** How each running server has applied the declared parameters. */
     static SortedMap<InstanceId, ParameterReport> parameters(ClusterState state, Observations seen) {
         var parameters = new TreeMap<InstanceId, ParameterReport>();
         state.instances()
@@ -172,7 +172,7 @@ final class InstanceRows {
                         .orElse(instance.spec().role() == DeclaredRole.PRIMARY);
     }
 
-    /** What sets it apart from others that are well. */
+    /** The note of a healthy instance with a special role. */
     private static String calling(ClusterState state, InstanceState instance) {
         var words = new ArrayList<String>();
         state.upstream()
@@ -185,7 +185,7 @@ final class InstanceRows {
         return String.join(", ", words);
     }
 
-    /** Patroni's word for who leads and accepts no writes. */
+    /** {@code standby_leader} is Patroni's word for the leader of a standby cluster. */
     private static String role(ClusterState state, boolean leads) {
         if (!leads) {
             return "replica";
@@ -233,7 +233,10 @@ final class InstanceRows {
         return end.flatMap(lsn -> node.position().map(lsn::bytesAheadOf));
     }
 
-    /** Whether a new cluster has had no standby until a moment ago. That none could take over is no news then. */
+    /**
+     * Whether a new cluster has had no standby until a moment ago. It is then not worth a note that none could take
+     * over.
+     */
     private static boolean isBeingBuilt(ClusterState state, NodeView node) {
         var lately = node.reportedAt()
                 .map(at -> at.minus(Timings.of(state.settings()).tolerance()))
@@ -292,7 +295,7 @@ final class InstanceRows {
                                                 .orElse(""))));
     }
 
-    /** What is wrong around a server that is well itself, or with its parameters. */
+    /** Problems of a healthy server's sidecars, archive or parameters. */
     private static Optional<String> troubles(NodeView node) {
         var troubles = new ArrayList<>(messages(node, false));
         node.report()

@@ -101,7 +101,10 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
                 : Optional.empty();
     }
 
-    /** As after a timeout. A candidate that has acquired the leader key may have acknowledged commits, so it is not given up. */
+    /**
+     * As after a timeout. A candidate that has acquired the leader key may have acknowledged commits, so its promotion
+     * is not aborted.
+     */
     @Override
     public Optional<Ending> force() {
         if (change instanceof LeadershipChange.Bootstrap) {

@@ -52,7 +52,6 @@ public record LiveInputs(
         return reported.map(all -> all.get(id)).orElse(List.of());
     }
 
-    /** Those of a cluster with that state and those observations. */
     public static LiveInputs of(ClusterState state, Observations seen, Instant now, Optional<Refusal> refusal) {
         var disks = new TreeMap<InstanceId, DiskReport>();
         state.instances().keySet().forEach(id -> Relief.space(seen.node(id)).ifPresent(space -> disks.put(id, space)));

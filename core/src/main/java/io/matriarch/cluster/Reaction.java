@@ -8,16 +8,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What follows from what was seen.
+ * What follows from the observations.
  *
- * @param events facts to persist; what has to be done outside follows from the state they make
+ * @param events to persist; the work on the hosts follows from the state that they lead to
  * @param needs what has to be asked or done so that the policy can go on; harmless when repeated
  */
 public record Reaction(List<ClusterEvent> events, SortedSet<Need> needs) {
 
     public Reaction {
         events = List.copyOf(events);
-        // Mostly there are none, and this is made for each message.
+        // It is mostly empty, and a reaction is made for each message.
         needs = needs.isEmpty()
                 ? Collections.emptySortedSet()
                 : Collections.unmodifiableSortedSet(new TreeSet<>(needs));

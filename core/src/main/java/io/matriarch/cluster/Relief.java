@@ -21,15 +21,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A leader whose disk has no room for data refuses writes, and without room for WAL it panics and cannot start again. While it still can,
- * it hands over to a standby that has room.
+ * A primary whose disk has no space for data refuses writes, and without space for WAL it panics and cannot start
+ * again. While it still can, it switches over to a standby that has space.
  */
 final class Relief {
 
-    /** Who has only just come to lead is not replaced: should a change be in vain, the next is not tried at once. */
+    /**
+     * The least time as primary before such a switchover, so that a useless one is not followed by the next at once.
+     */
     private static final Duration PAUSE = Duration.ofMinutes(5);
 
-    /** In place of that, for a primary that already refuses writes. */
+    /** The same for a primary that already refuses writes. */
     private static final Duration PAUSE_WITHOUT_WRITES = Duration.ofSeconds(15);
 
     /** For the primary's clean-up to take effect, and for members that fill or gain space together to report that. */

@@ -10,7 +10,7 @@ import io.matriarch.protocol.event.ClusterRemoved;
 import java.time.Instant;
 import java.util.Optional;
 
-/** How far the removal of a whole cluster has come. */
+/** The progress of the removal of a whole cluster. */
 final class RemovalProgress {
 
     private RemovalProgress() {}
@@ -27,7 +27,7 @@ final class RemovalProgress {
                 : Reaction.none();
     }
 
-    /** When data shall go, a node has to have said that it is gone; else one that cannot be reached is let go as it is. */
+    /** A deletion has to be confirmed by the agent. If the data stay, an unreachable instance is removed as it is. */
     private static boolean isLetGo(Removal removal, NodeView node, Instant now) {
         if (removal.deleteData()) {
             return node.report()

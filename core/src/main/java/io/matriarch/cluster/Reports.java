@@ -28,7 +28,7 @@ final class Reports {
                 : standby;
     }
 
-    /** A report of the leader can confirm any standby, so all are looked at. */
+    /** A report of the primary can confirm any standby, so all are checked. */
     private static Observations withStreaming(ClusterState state, Observations seen, Instant now) {
         var streaming = new ArrayList<InstanceId>();
         for (var id : state.instances().keySet()) {

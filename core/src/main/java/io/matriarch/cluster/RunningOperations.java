@@ -51,13 +51,12 @@ public final class RunningOperations {
 
     private RunningOperations() {}
 
-    /** Those of that state. */
     public static List<OperationStatus> of(ClusterState state, Observations seen, Instant now) {
         var context = DecisionContext.preview(state, seen, now);
         return in(context).stream().map(operation -> status(context, operation)).toList();
     }
 
-    /** Those of a view; {@code now} counts only for one without live inputs. */
+    /** {@code now} counts only for a view without live inputs. */
     public static List<OperationStatus> of(ClusterView view, Instant now) {
         var context = view.context(now);
         return of(context.state(), context.seen(), context.now());
@@ -78,7 +77,7 @@ public final class RunningOperations {
         return CommandAdmission.refusal(DecisionContext.preview(state, Observations.none(Instant.EPOCH), Instant.EPOCH), requested, _ -> true);
     }
 
-    /** The ids of those that the state alone shows. */
+    /** The ids of the operations that the state alone shows. */
     public static List<OperationId> ids(ClusterState state, Instant now) {
         return in(DecisionContext.preview(state, Observations.none(now), now)).stream()
                 .map(Operation::id)

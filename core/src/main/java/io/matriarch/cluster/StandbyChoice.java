@@ -24,9 +24,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Whose acknowledgements the leader shall count, in quorum mode; asked only while the leader is well. A standby that streams is added,
- * and one that has not for a while is dropped, so that a failover does not depend on it. With {@code pg_sync_strict: false} it also has to keep up,
- * and the last one can be dropped too (ADR 66).
+ * Chooses the synchronous standbys in quorum mode; asked only while the primary is healthy. A standby that streams is
+ * added, and one that has not for a while is dropped, so that a failover does not depend on it. With {@code
+ * pg_sync_strict: false} it also has to keep up, and the last one can be dropped too (ADR 66).
  */
 final class StandbyChoice {
 
@@ -129,14 +129,17 @@ final class StandbyChoice {
                 .isPresent();
     }
 
-    /** Until one does, writes had better be with somebody who never leads than wait. */
+    /**
+     * Until a promotable standby streams, it is better to have commits acknowledged by one that is never promoted than
+     * to let them wait.
+     */
     private static boolean doesAnHeirStream(ClusterState state, Observations seen, SortedSet<InstanceId> there) {
         return there.stream()
                 .filter(id -> Standing.of(state, id).asSynchronous().mayLead())
                 .anyMatch(id -> Streaming.isConfirmed(state, seen, id));
     }
 
-    /** Who streams by way of another says nothing to the leader. */
+    /** A cascading standby sends no acknowledgements to the primary. */
     private static boolean mayAcknowledge(ClusterState state, InstanceState instance) {
         return instance.spec().mayAcknowledge()
                 && Relays.of(state, instance.id()).isEmpty();

@@ -6,9 +6,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * A clock that nobody can set. It goes on as the machine's monotonic one does, and when the wall clock below it is set, it is a
- * tenth faster or slower until both agree again: what is waited for is waited for about as long as planned, nobody has been silent
- * for a minute because of a clock, and what was heard after something is not before it.
+ * A clock that cannot be set. It advances with the monotonic clock. When the wall clock is set, it runs a tenth faster
+ * or slower until both agree again. So timeouts last about as long as planned, a clock change makes no agent look
+ * unreachable, and time never runs backwards.
  */
 public final class SteadyClock implements InstantSource {
 
@@ -36,7 +36,7 @@ public final class SteadyClock implements InstantSource {
         var wall = below.instant();
         if (!last.equals(wall)) {
             var wrongBy = Duration.between(last, wall);
-            // Not by Duration's own division, which reckons in decimal digits: this is asked for each message.
+            // Duration's own division uses BigDecimal, which is too slow for a call on each message.
             var most = Duration.ofNanos(passed / OFF_BY_A);
             last = wrongBy.abs().compareTo(most) <= 0
                     ? wall
@@ -62,7 +62,7 @@ public final class SteadyClock implements InstantSource {
         return last.plusNanos(ticker.nanos() - lastNanos);
     }
 
-    /** From now on it is later than {@code moment}, by whosever clock that was. */
+    /** Advances the clock to {@code moment} if it is behind, even if another machine's clock gave that time. */
     void isAfter(Instant moment) {
         if (instant().isBefore(moment)) {
             last = moment;

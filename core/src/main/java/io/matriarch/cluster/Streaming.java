@@ -14,15 +14,15 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Whether a standby really streams. A standby that runs with lag 0 may never have streamed, so both sides have to say so: its
- * own WAL receiver streams on the leader's timeline, and the leader lists it as streaming, which PostgreSQL does only once it
- * has caught up.
+ * Whether a standby really streams. A standby that runs with lag 0 may never have streamed, so both sides have to say
+ * so: its WAL receiver streams on the primary's timeline, and the primary lists it as streaming, which PostgreSQL does
+ * only once it has caught up.
  */
 public final class Streaming {
 
     private Streaming() {}
 
-    /** Whether {@code instance} streams from the leader and the leader confirms it, by the last reports. */
+    /** Whether {@code instance} streams from the primary and the primary confirms it, by the last reports. */
     public static boolean isConfirmed(ClusterState state, Observations seen, InstanceId instance) {
         if (state.leader().isEmpty() || state.isLedBy(instance)) {
             return false;
@@ -40,7 +40,7 @@ public final class Streaming {
         return isConfirmed(state, seen, instance) && seen.node(instance).reportedAfter(recently);
     }
 
-    /** The leader confirms the one in between, and that one confirms it. */
+    /** For a cascading standby: its upstream receives WAL on the primary's timeline, and confirms it. */
     private static boolean isRelayed(
             ClusterState state, NodeView leader, NodeView relay, InstanceId instance, NodeView standby) {
         var timeline = leader.postgres().flatMap(PostgresReport::timeline);
@@ -57,7 +57,10 @@ public final class Streaming {
                 && receives(standby, leader.postgres().flatMap(PostgresReport::timeline));
     }
 
-    /** Where acknowledgements count only the name does by which they are; where they do not, it may still be that. */
+    /**
+     * In quorum mode only the application name of the current epoch counts. In async mode any name of the instance
+     * does.
+     */
     private static boolean streamsAs(ClusterState state, PostgresReport.StandbyLink link, InstanceId instance) {
         var name = link.applicationName();
         return link.state().equals("streaming")

@@ -119,7 +119,7 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
                                         .orElse(""));
     }
 
-    /** Of a restart that has not been sent. */
+    /** The drain of a restart that has not been sent yet. */
     Optional<Drain> drain() {
         return Optional.of(new Drain(context, id(), instance))
                 .filter(drain -> task.kind() == TaskKind.RESTART && !drain.allowsRestart());
@@ -144,7 +144,7 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
                 AGENT_TIMEOUT);
     }
 
-    /** Its end, if it can no longer succeed or its agent has been waited for in vain. */
+    /** The event that fails it, if it can no longer succeed or its agent has timed out. */
     Optional<ClusterEvent> expiry() {
         var state = context.state();
         if (task.kind().isBackup() && !state.isLedBy(instance)) {

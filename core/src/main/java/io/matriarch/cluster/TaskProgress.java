@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** How far the works on single instances have come, by what their agents report. */
+/** The progress of tasks on single instances, by what their agents report. */
 final class TaskProgress {
 
     private TaskProgress() {}
@@ -88,7 +88,7 @@ final class TaskProgress {
                 .orElse(List.of());
     }
 
-    /** A node that cannot be reached is let go as it is: its data is not touched, its slot goes with its membership. */
+    /** An unreachable instance is removed as it is: its data stay, and its slot is dropped with its membership. */
     static boolean isLetGo(NodeView node) {
         return !node.isAttached() || LostHosts.isAtRest(node);
     }

@@ -102,7 +102,10 @@ public final class UpgradeOrders {
                         : Optional.empty());
     }
 
-    /** Hosts have no channel to each other: to whom the orchestrator passes this on. The archive goes only to a standby that is linking or being verified. */
+    /**
+     * The member to which the orchestrator forwards this message, because hosts have no channel to each other. The
+     * archive goes only to a standby that is linking or being verified.
+     */
     public static Optional<InstanceId> recipient(ClusterState state, InstanceId from, UpgradeMessage message) {
         return current(state, message).flatMap(upgrade -> switch (message) {
             case UpgradeMessage.Fetch fetch ->

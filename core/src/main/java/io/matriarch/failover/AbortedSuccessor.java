@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Quorum mode: a candidate that has acquired the leader key, and whose promotion the journal does not have. */
+/** In quorum mode, a candidate that has acquired the leader key, and whose promotion the journal does not have. */
 record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen) {
 
     /**
@@ -38,16 +38,17 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
     boolean mayHaveCommitted() {
         if (lastHolder().equals(Optional.of(leader.instance().value()))
                 && leader.epoch().isBefore(epoch())) {
-            // It was confirmed under this rule, and nobody has had the key since.
+            // It was confirmed under this rule, and no other member has had the key since.
             return false;
         }
         if (Confirmation.followsAbortedPromotion(state) && epoch().equals(leader.epoch())) {
-            // By etcd, nobody has had the key as a primary. The journal lacks the timelines that a standby cluster has
-            // followed.
+            // By etcd, no member has had the key as a primary. The journal lacks the timelines that a standby cluster
+            // has followed.
             var own = timeline(leader.instance()).orElse(leader.timeline());
             return others().flatMap(id -> timeline(id).stream()).anyMatch(other -> other.compareTo(own) > 0);
         }
-        // One of two has followed the other, whatever etcd remembers. An emptied etcd cannot say who needed a standby.
+        // If two members are on a later timeline, one has followed the other, whatever etcd remembers. An emptied etcd
+        // cannot say whether one alone needed a standby.
         var promoted = others().filter(this::isOnLaterTimeline).count();
         if (promoted > (epoch().isBefore(leader.epoch()) ? 0 : 1)) {
             return true;

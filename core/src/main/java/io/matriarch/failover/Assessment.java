@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What the policy makes of the leader. Every answer but {@link Nothing} has a reason. */
+/** The policy's verdict on the primary. Every answer but {@link Nothing} has a reason. */
 public sealed interface Assessment {
 
-    /** The leader is well, or nobody may decide now. */
+    /** The primary is healthy, or the policy does not apply now. */
     record Nothing() implements Assessment {}
 
-    /** It is too early; what is missing is asked for by {@code needs}. */
+    /** It is too early to decide; {@code needs} asks for what is missing. */
     record Wait(String code, String reason, List<Evidence> evidence, SortedSet<Need> needs) implements Assessment {
         public Wait {
             evidence = List.copyOf(evidence);
@@ -25,7 +25,7 @@ public sealed interface Assessment {
         }
     }
 
-    /** Nobody may be promoted. */
+    /** No standby may be promoted. */
     record Refuse(String code, String reason, List<Evidence> evidence, List<CandidateVerdict> candidates)
             implements Assessment {
         public Refuse {
@@ -35,10 +35,10 @@ public sealed interface Assessment {
     }
 
     /**
-     * {@code candidate} shall lead in the next epoch.
+     * {@code candidate} becomes primary in the next epoch.
      *
-     * @param standbys in quorum mode, whose acknowledgements it needs
-     * @param revokedAt in quorum mode, at which revision of the record of standbys it is safe
+     * @param standbys in quorum mode, its synchronous standbys
+     * @param revokedAt in quorum mode, the revision of etcd's synchronous set for which the promotion is safe
      */
     @Withers
     record Promote(
@@ -56,9 +56,9 @@ public sealed interface Assessment {
     }
 
     /**
-     * The standbys are taken away from the leader, in the next epoch.
+     * The synchronous standbys are detached from the primary, in the next epoch.
      *
-     * @param standbys whose acknowledgements it may count, as etcd says
+     * @param standbys its synchronous set, as etcd records it
      */
     record Revoke(StoredStandbys standbys, String reason, List<Evidence> evidence) implements Assessment {
         public Revoke {
@@ -66,7 +66,7 @@ public sealed interface Assessment {
         }
     }
 
-    /** PostgreSQL of the leader is started again where it is: its disk has what no standby has. */
+    /** The primary is restarted in place, because it has WAL that no standby has. */
     record RestartLeader(String reason, List<Evidence> evidence, List<CandidateVerdict> candidates)
             implements Assessment {
         public RestartLeader {
@@ -77,11 +77,11 @@ public sealed interface Assessment {
 
     /** What has to be known or done before the policy can go on. */
     enum Need {
-        /** Reports of the standbys that are newer than the leader's end. */
+        /** Reports of the standbys from after the primary's failure. */
         FRESH_REPORTS,
-        /** What etcd says now. */
+        /** A fresh read of the leader key. */
         LEADER_KEY,
-        /** PostgreSQL of the leader killed over SSH. */
+        /** Killing the primary's PostgreSQL over SSH. */
         FENCE
     }
 }

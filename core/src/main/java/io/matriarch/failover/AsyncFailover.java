@@ -45,8 +45,8 @@ final class AsyncFailover implements FailoverRule {
     }
 
     /**
-     * PostgreSQL has ended under a living agent. What its disk has and no standby has would be lost by a failover, so it is
-     * compared first; a restart in place loses nothing and takes longer.
+     * The agent runs and reports that PostgreSQL has exited. A failover would lose the WAL that no standby has, so the
+     * positions are compared first. A restart in place loses nothing, but takes longer.
      */
     @Override
     public Assessment whenStopped(LeaderCondition.Stopped stopped) {
@@ -104,7 +104,10 @@ final class AsyncFailover implements FailoverRule {
         return new Assessment.RestartLeader("no standby has all of its WAL", evidence, complete.verdicts());
     }
 
-    /** A leader that does not reach etcd may not get the key. An orchestrator that has just begun hears first whether another has all its WAL. */
+    /**
+     * A primary that cannot reach etcd may not get the leader key. So an orchestrator that has just started first waits
+     * to learn whether a standby has all its WAL.
+     */
     private boolean isWorthHearingAll() {
         return WithoutEtcd.isOnlyTheLeader(leader, seen)
                 && now.isBefore(seen.startedAt().plus(timings.silence()))
@@ -121,7 +124,7 @@ final class AsyncFailover implements FailoverRule {
                 "etcd-unreachable", "etcd is unreachable, so no standby can be promoted", evidence, Need.LEADER_KEY);
     }
 
-    /** Its disk was replaced, say, or is not mounted, or another cluster's is. */
+    /** For example, its disk was replaced, is not mounted, or holds another cluster. */
     private boolean hasNoData() {
         return seen.node(leader.instance())
                 .postgres()
@@ -136,7 +139,7 @@ final class AsyncFailover implements FailoverRule {
                         .isPresent();
     }
 
-    /** Who streams by way of another goes on with that, and will not have more than that one. */
+    /** Only direct standbys are waited for: a cascading one cannot get more WAL than its upstream. */
     private boolean isWorthWaitingForStandbys(LeaderCondition.Stopped stopped) {
         var patience = stopped.seenAt().plus(timings.evidenceWait());
         var address = state.instance(leader.instance()).orElseThrow().spec().address();
@@ -150,8 +153,8 @@ final class AsyncFailover implements FailoverRule {
     }
 
     /**
-     * The agent is there and works on it, or will kill PostgreSQL when its authority ends: then it is stopped. When that takes too long,
-     * another leads: the agent has to stop PostgreSQL and give the key back first.
+     * The agent is reachable. It repairs PostgreSQL, or kills it at the write deadline. If that takes too long, a
+     * standby is promoted, for which the agent first has to stop PostgreSQL and release the leader key.
      */
     @Override
     public Assessment whenUnhealthy(LeaderCondition.Unhealthy unhealthy) {
@@ -187,7 +190,10 @@ final class AsyncFailover implements FailoverRule {
                 && (!leader.epoch().isBefore(seen.recordedEpoch()) || seen.isHeldBy(leader.instance()));
     }
 
-    /** Why the leader is waited for no longer. A restart takes its time, and a full disk is waited for until a greedy query has ended. */
+    /**
+     * Why the wait for the primary is over. A restart gets its timeout, and a full disk gets a moment for the query
+     * that filled it to end.
+     */
     private Optional<String> overdue(LeaderCondition.Unhealthy unhealthy) {
         var unpromoted = Optional.of("promotion of the leader failed").filter(_ -> hasFailedToBePromoted());
         return switch (unhealthy.trouble()) {
@@ -217,7 +223,7 @@ final class AsyncFailover implements FailoverRule {
     private Optional<String> unhealthyFor(Duration patience) {
         var suspected = state.suspicion().map(s -> s.since()).orElse(now);
         var attached = seen.node(leader.instance()).contact().since();
-        // How long it was away before it came back says nothing about how it starts.
+        // The time in which its agent was unreachable does not count against its start.
         var since = attached.isAfter(suspected) ? attached : suspected;
         return now.isBefore(since.plus(patience))
                 ? Optional.empty()
@@ -225,7 +231,10 @@ final class AsyncFailover implements FailoverRule {
                         .formatted(patience.toSeconds()));
     }
 
-    /** It had its time for that: a standby that was tried last, as the leader of a standby cluster is that shall accept writes from now on. */
+    /**
+     * Whether it was the last candidate and still runs as a standby, as after the failed promotion of a standby
+     * cluster.
+     */
     private boolean hasFailedToBePromoted() {
         return seen.node(leader.instance())
                         .postgres()
@@ -237,7 +246,10 @@ final class AsyncFailover implements FailoverRule {
                         .isPresent();
     }
 
-    /** Then a server that is still there was killed and cannot end, for its disk stands still, say: it accepts nothing, and will not soon. */
+    /**
+     * A server that still exists then was killed and cannot exit, for example because its disk is stalled. It accepts
+     * no writes, and will not soon.
+     */
     private boolean isLeaseLongOver() {
         return seen.key() instanceof LeaderKey.Absent
                 && !now.isBefore(seen.keySince().plus(timings.silence()));
@@ -249,7 +261,7 @@ final class AsyncFailover implements FailoverRule {
         return switch (seen.key()) {
             case LeaderKey.Unknown u ->
                 wait("etcd-unreachable", "cannot read the leader key from etcd: " + u.why(), evidence, Need.LEADER_KEY);
-            // Another could take the key only when the leader's lease was over.
+            // Another member could acquire the key only after the primary's lease had expired.
             case LeaderKey.Held _ when confirmation.successor().isPresent() -> whenLeaseIsOver(gone, evidence);
             case LeaderKey.Held held ->
                 wait(
@@ -262,7 +274,10 @@ final class AsyncFailover implements FailoverRule {
         };
     }
 
-    /** The lease is over, so PostgreSQL is frozen or dead. Before a standby is promoted, it is killed over SSH where that is possible. */
+    /**
+     * The lease has expired, so PostgreSQL is frozen or dead. Before a standby is promoted, it is killed over SSH where
+     * that is possible.
+     */
     private Assessment whenLeaseIsOver(LeaderCondition.Unreachable gone, List<Evidence> evidence) {
         if (state.isStandby()) {
             return promoteBest(
@@ -307,7 +322,7 @@ final class AsyncFailover implements FailoverRule {
                     evidence,
                     Need.FRESH_REPORTS);
         }
-        // Where its agent did not end PostgreSQL, that wrote on until it was killed.
+        // If its agent did not stop PostgreSQL, it may have written until it was fenced.
         var silentSince = fencedAt.filter(seen.keySince()::isBefore).orElse(seen.keySince());
         return promoteBest(evidence, silentSince, "the primary is unreachable and its lease has expired");
     }
@@ -322,7 +337,10 @@ final class AsyncFailover implements FailoverRule {
                         .isPresent();
     }
 
-    /** The most advanced that is near enough; so all standbys that can be asked are heard first, for a bounded time. */
+    /**
+     * Promotes the most advanced standby within {@code pg_rpo}. All reachable standbys report first, for a bounded
+     * time.
+     */
     private Assessment promoteBest(List<Evidence> evidence, Instant newerThan, String reason) {
         var ranking = rank(newerThan, lastKnownEnd(), mayLackBytes(), false);
         var mayWait = ranking.best().isEmpty() || now.isBefore(newerThan.plus(timings.evidenceWait()));
@@ -348,7 +366,7 @@ final class AsyncFailover implements FailoverRule {
                 ranking.verdicts());
     }
 
-    /** What a standby cluster has comes from its upstream, and comes again. */
+    /** A standby cluster gets any missing WAL from its upstream again. */
     private long mayLackBytes() {
         return state.isStandby() ? Long.MAX_VALUE : state.settings().rpoBytes();
     }
@@ -376,7 +394,7 @@ final class AsyncFailover implements FailoverRule {
                 state, leader, seen, new CandidateRanking.Bar(newerThan, end, mayLackBytes, isFinal, false));
     }
 
-    /** The most WAL that the leader is known to have had: by its own reports, or because a standby has it. */
+    /** The most WAL that the primary is known to have had: by its own reports, or because a standby has it. */
     private Lsn lastKnownEnd() {
         return CandidateRanking.lastKnownEnd(state, seen);
     }

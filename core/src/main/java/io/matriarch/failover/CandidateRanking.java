@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who could lead instead, best first: of the same history, near enough, most advanced WAL first; among equals who has not much left to
- * apply, then by the preferred zone, then by declared priority, then the lowest sequence number. The last resorts come after all others.
+ * Ranks the standbys for promotion. A candidate needs the primary's timeline history and a lag within the limit. The
+ * most WAL wins; ties go to the smaller replay backlog, then the preferred zone, the declared priority and the lowest
+ * sequence number. The last resorts come after all others.
  *
- * @param verdicts one for every instance but the leader, in order of their names
- * @param lastResorts who is to lead only where nobody else will do, the last one last
- * @param favored who comes before others with more WAL: in a switchover, which loses none, those of the preferred zone
+ * @param verdicts one for every instance but the primary, in the order in which ties are broken
+ * @param lastResorts those that are promoted only if no other is eligible, the worst last
+ * @param favored those that come before others with more WAL: in a switchover, which loses none, the members of the
+ *     preferred zone
  */
 public record CandidateRanking(
         List<CandidateVerdict> verdicts, List<InstanceId> lastResorts, List<InstanceId> favored) {
@@ -42,23 +44,25 @@ public record CandidateRanking(
         favored = List.copyOf(favored);
     }
 
-    /** One in which the most WAL wins. */
+    /** Without favored members. */
     public CandidateRanking(List<CandidateVerdict> verdicts, List<InstanceId> lastResorts) {
         this(verdicts, lastResorts, List.of());
     }
 
     /**
-     * What a candidate is held to.
+     * The requirements for a candidate.
      *
      * @param newerThan reports have to have come after this moment
-     * @param end the most that the old leader is known to have had
-     * @param mayLackBytes how far behind {@code end} a candidate may be; {@link Long#MAX_VALUE} when that does not matter
-     * @param isFinal whether {@code end} is where its WAL ends for good: who has said before that it has all of it has it still
-     * @param planned whether the leader is well: then nobody is tried who could not lead now
+     * @param end the most WAL that the old primary is known to have had
+     * @param mayLackBytes how far behind {@code end} a candidate may be; {@link Long#MAX_VALUE} when that does not
+     *     matter
+     * @param isFinal whether {@code end} is the final end of its WAL, so that an older report that reaches it still
+     *     counts
+     * @param planned whether the primary is healthy, so that a standby with any drawback is rejected
      */
     public record Bar(Instant newerThan, Lsn end, long mayLackBytes, boolean isFinal, boolean planned) {}
 
-    /** Judges every instance but the leader, in the order in which those take over that are alike. */
+    /** Judges every instance but the primary, in the order in which ties are broken. */
     public static CandidateRanking of(ClusterState state, Leadership leader, Observations seen, Bar bar) {
         var zones = Zones.of(state);
         var primary = PrimaryTimeline.applyTo(leader, state, seen);
@@ -93,7 +97,7 @@ public record CandidateRanking(
                 favored);
     }
 
-    /** The most WAL that any instance is known to have, or the leader to have had. */
+    /** The most WAL that any instance is known to have, or the primary to have had. */
     static Lsn lastKnownEnd(ClusterState state, Observations seen) {
         var trust = new WalTrust(state, seen);
         return state.instances().keySet().stream()
@@ -102,7 +106,7 @@ public record CandidateRanking(
                 .reduce(leadersEnd(state, seen), Lsn::max);
     }
 
-    /** Only the leader's: what another had may have been rewound since. */
+    /** Only the primary's earlier position counts: another member may have been rewound since. */
     private static Lsn leadersEnd(ClusterState state, Observations seen) {
         return state.leader()
                 .flatMap(leader -> seen.node(leader.instance()).lastEnd())
@@ -134,7 +138,7 @@ public record CandidateRanking(
                 .toList();
     }
 
-    /** A line for each instance, or for the one that was wanted, for a refusal. */
+    /** The reasons for a refusal: a line for each instance, or only for {@code wanted}. */
     public List<String> reasons(Optional<InstanceId> wanted) {
         return verdicts.isEmpty()
                 ? List.of("the cluster has no other instance")
@@ -163,8 +167,8 @@ public record CandidateRanking(
     }
 
     /**
-     * Up to where its WAL is that of the leader; of one that is still on the timeline before, no further than where the leader took over.
-     * Empty when nobody knows: its position says nothing then.
+     * Up to where its WAL is the primary's. On the previous timeline that is at most the switch point. Empty if that
+     * point is unknown, because its position then says nothing.
      */
     private static Optional<Lsn> shared(Leadership leader, NodeView node) {
         if (!isBehindInTimeline(leader, node)) {

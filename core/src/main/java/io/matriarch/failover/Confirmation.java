@@ -37,7 +37,7 @@ final class Confirmation {
         this.now = now;
     }
 
-    /** Who holds the key may have accepted writes, whatever the old leader said last. */
+    /** The holder of the leader key may have accepted writes, whatever the old primary reported last. */
     Optional<Assessment> ofKeyHolder(LeaderCondition condition) {
         return successor()
                 .filter(holder -> !seen.deniesToLead(holder, timings.silence(), now))
@@ -62,7 +62,7 @@ final class Confirmation {
                 && now.isBefore(seen.keySince().plus(timings.silence()));
     }
 
-    /** A candidate that was given up, and then took the leader key after all. */
+    /** A candidate that acquired the leader key after its failover was aborted. */
     Optional<InstanceId> successor() {
         return heir(state, seen).filter(holder -> !holder.equals(leader.instance()));
     }
@@ -78,7 +78,7 @@ final class Confirmation {
                         .isPresent();
     }
 
-    /** Who holds the leader key in an epoch after the leader's. */
+    /** The holder of the leader key in an epoch after the primary's. */
     static Optional<InstanceId> heir(ClusterState state, Observations seen) {
         return switch (seen.key()) {
             case LeaderKey.Held held
@@ -131,14 +131,14 @@ final class Confirmation {
                 basis());
     }
 
-    /** In its own epoch it may go on; after an abandoned change its agent has accepted a higher one and needs the next. */
+    /** After an aborted change its agent has accepted a higher epoch, and it needs a new one to go on. */
     boolean isInCurrentEpoch() {
         return leader.epoch().equals(state.epoch());
     }
 
     /**
-     * Whether a healthy primary stays in its own epoch for now. It could not acquire the leader key for the next, and would stop accepting writes.
-     * No member has heard of the aborted change, so none needs the next epoch.
+     * Whether a healthy primary stays in its own epoch for now. It could not acquire the leader key for the next, and
+     * would stop accepting writes. No member has received the aborted change, so none needs the next epoch.
      */
     boolean awaitsEtcd() {
         var mayLackEtcd = !seen.isHeldBy(leader.instance())
@@ -160,7 +160,10 @@ final class Confirmation {
         return state.isQuorum() ? Optional.of(state.standbysUnder(next)) : Optional.empty();
     }
 
-    /** In quorum mode whoever leads next does so only if nobody else has meanwhile. */
+    /**
+     * In quorum mode the next primary gets the leader key only if the synchronous set in etcd is still at this
+     * revision.
+     */
     private Optional<Long> basis() {
         return state.isQuorum() ? seen.key().standbys().map(StoredStandbys::revision) : Optional.empty();
     }

@@ -7,13 +7,13 @@ public sealed interface Contact {
 
     Instant since();
 
-    /** Its agent speaks to us. */
+    /** The agent is connected. */
     record Attached(Instant since) implements Contact {}
 
     /**
      * No channel. Says nothing about PostgreSQL.
      *
-     * @param hostAnswers whether the host still lets us log in, so that PostgreSQL can be fenced over SSH
+     * @param hostAnswers whether the host still accepts an SSH login, so that PostgreSQL can be fenced
      */
     record Detached(Instant since, boolean hostAnswers, String why) implements Contact {}
 }

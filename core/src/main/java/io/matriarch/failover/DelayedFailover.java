@@ -105,7 +105,10 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
                 && primary().contact().since().isAfter(suspicion().since());
     }
 
-    /** A decider that has never heard the primary suspects it late, and counts from the earliest sign of its absence. */
+    /**
+     * A decider that has never had a report of the primary suspects it late, and counts from the earliest sign of its
+     * absence.
+     */
     private Instant start() {
         var signs = new ArrayList<>(List.of(suspicion().lastWellAt()));
         if (!primary().isAttached()) {

@@ -17,8 +17,8 @@ public final class Deposed {
     private Deposed() {}
 
     /**
-     * Those whose host answers again while their agent does not. Nobody unless etcd agrees with {@code state} on who leads: an orchestrator that
-     * is behind the journal would kill one that leads again.
+     * Those whose host answers again while their agent does not. Empty unless etcd agrees with {@code state} on the
+     * primary: an orchestrator that is behind the journal could kill one that is primary again.
      */
     public static List<InstanceId> toBeFenced(ClusterState state, Observations seen) {
         if (state.paused() || state.change().isPresent()) {

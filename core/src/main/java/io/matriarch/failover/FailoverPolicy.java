@@ -40,7 +40,7 @@ public final class FailoverPolicy {
         this.confirmation = new Confirmation(state, leader, seen, timings, now);
     }
 
-    /** What to do about the leader as of {@code now}. */
+    /** What to do about the primary as of {@code now}. */
     public static Assessment assess(ClusterState state, Observations seen, Instant now) {
         if (state.lifecycle() != Lifecycle.MANAGED
                 || state.change().isPresent()
@@ -93,7 +93,10 @@ public final class FailoverPolicy {
                 : new AsyncFailover(state, leader, seen, timings, now);
     }
 
-    /** A pause holds back what would be decided. Who has taken the key leads already, by an earlier decision. */
+    /**
+     * A pause suspends new decisions. A member that has acquired the leader key is primary already, by an earlier
+     * decision.
+     */
     private Optional<Assessment> beforeAll(LeaderCondition condition) {
         return confirmation.ofKeyHolder(condition).or(this::whenPaused);
     }
@@ -108,7 +111,7 @@ public final class FailoverPolicy {
                 : Optional.empty();
     }
 
-    /** An abandoned change may have left a higher epoch behind: then the leader is confirmed in the next. */
+    /** An aborted change may have left a higher epoch behind. The primary is then confirmed in the next one. */
     private Assessment whenWell() {
         return confirmation.isInCurrentEpoch()
                         || !seen.node(leader.instance()).isAttached()
@@ -125,26 +128,27 @@ public final class FailoverPolicy {
         return Confirmation.followsAbortedPromotion(state);
     }
 
-    /** Who holds the leader key in an epoch after the leader's. */
+    /** The holder of the leader key in an epoch after the primary's. */
     public static Optional<InstanceId> heir(ClusterState state, Observations seen) {
         return Confirmation.heir(state, seen);
     }
 
     /**
-     * Why the leader may still accept writes although nobody can tell its agent to stop; empty when its agent can be told, or
-     * its lease still has to run out before anybody can take the key, or nothing speaks for it. No force overrules this.
+     * Why the primary may still accept writes although its agent cannot be told to stop it. Empty if its agent is
+     * reachable, if its lease has to expire before a candidate can get the leader key, or if there is no such sign. No
+     * force overrules this.
      */
     public static Optional<String> signsOfLife(ClusterState state, Leadership leader, Observations seen, Instant now) {
         return new Fencing(state, leader, seen, Timings.of(state.settings()), now).signsOfLife();
     }
 
-    /** The standbys of the leader, when enough of them can be taken away from it. */
+    /** The primary's synchronous set, if enough of its standbys can be detached. */
     public static Optional<StoredStandbys> revocable(
             ClusterState state, Leadership leader, Observations seen, Instant now) {
         return new SynchronousStandbys(state, leader, seen, Timings.of(state.settings()), now).revocable();
     }
 
-    /** How many pledges are needed, and how many can be had. */
+    /** How many standbys have to detach, and how many can. */
     public static String pledgeArithmetic(ClusterState state, Leadership leader, Observations seen, Instant now) {
         return new SynchronousStandbys(state, leader, seen, Timings.of(state.settings()), now).arithmetic();
     }
@@ -154,13 +158,13 @@ public final class FailoverPolicy {
         return new WalTrust(state, seen).objection(member);
     }
 
-    /** The evidence for a suspicion, as the leader looks now. */
+    /** The evidence for a suspicion of the primary. */
     public static List<Evidence> evidenceOf(
             Leadership leader, LeaderCondition condition, Observations seen, Instant now) {
         return LeaderEvidence.of(leader, condition, seen, now);
     }
 
-    /** The most WAL that any instance is known to have, or the leader to have had. */
+    /** The most WAL that any instance is known to have, or the primary to have had. */
     public static Lsn lastKnownEnd(ClusterState state, Observations seen) {
         return CandidateRanking.lastKnownEnd(state, seen);
     }

@@ -76,7 +76,7 @@ final class Fencing {
         return served;
     }
 
-    /** Whether a message has come from upstream within the time in which a living leader sends several. */
+    /** Whether it has had a message from the primary within the time in which a live one sends several. */
     private boolean hears(NodeView node) {
         return node.reportedAfter(now.minus(timings.standbySilence()))
                 && node.hears(

@@ -9,14 +9,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Who is to lead only where nobody else will do: who has damaged pages, or a host that differs or is drained; whose disk is full, for PostgreSQL ends when it is promoted there; and after those, who was to
- * lead already since the leader was suspected, and did not.
+ * The members that are promoted only if no other is eligible. First come those with damaged pages, or on a host that
+ * differs or is drained. Then those with a full disk, on which PostgreSQL exits when it is promoted. Last come the
+ * candidates that have already failed during this suspicion.
  */
 final class LastResorts {
 
     private LastResorts() {}
 
-    /** The last one last. */
+    /** The worst last. */
     static List<InstanceId> of(ClusterState state, Observations seen) {
         // The candidate of an aborted switchover is on no record, but may still hold the key.
         var holder = state.instances().keySet().stream()

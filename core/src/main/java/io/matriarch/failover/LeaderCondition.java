@@ -15,23 +15,22 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** How the leader looks. */
+/** The health of the primary. */
 public sealed interface LeaderCondition {
 
-    /** It accepts writes under its lease, or nothing speaks against that yet. */
+    /** It accepts writes under its lease, or nothing shows otherwise yet. */
     record Well() implements LeaderCondition {}
 
-    /** Its PostgreSQL is being restarted or answers late, or its agent has only just attached, and that has not taken too long. */
+    /**
+     * Its PostgreSQL is being restarted or answers late, or its agent has only just connected, and the timeout for that
+     * has not passed.
+     */
     record Working() implements LeaderCondition {}
 
-    /** Its agent says that no process of PostgreSQL is left, and has said nothing else since {@code seenAt}. */
+    /** Its agent has reported since {@code seenAt} that no process of PostgreSQL is left. */
     record Stopped(Optional<Lsn> endOfWal, Instant seenAt) implements LeaderCondition {}
 
-    /**
-     * Its agent is there; PostgreSQL is not what a leader's should be.
-     *
-     * @param trouble what kind of trouble it is in
-     */
+    /** Its agent is reachable, and PostgreSQL does not serve as a primary. */
     record Unhealthy(String what, Trouble trouble, Instant seenAt) implements LeaderCondition {
 
         /** Whether load can cause it. */
@@ -43,26 +42,28 @@ public sealed interface LeaderCondition {
         }
     }
 
-    /** Of a server whose agent is there. */
+    /** Why a primary with a reachable agent is unhealthy. */
     enum Trouble {
         /** Commits do not reach its own disk. */
         COMMITS_HANG,
         /** Commits wait for standbys that it does not reach, or that do not reach it. */
         DESERTED,
-        /** Nothing is left on its disk, so it refuses writes; others have room. */
+        /** Its disk is full, so it refuses writes, and the standbys have space. */
         NO_ROOM,
         /** It does not answer its agent. */
         SILENT,
-        /** Its main process has ended, or nobody can keep it from ending; some of it may be left. */
+        /** Its postmaster has exited or is exiting; some processes may be left. */
         ENDING,
         /** It starts, or lacks the leader key. */
         ON_ITS_WAY
     }
 
-    /** Nothing is heard from its agent. */
+    /** Its agent does not report. */
     record Unreachable(Duration silence, boolean hostAnswers) implements LeaderCondition {}
 
-    /** Whether a leader says that it does what it is there for. That of a standby cluster holds the key and accepts no writes. */
+    /**
+     * Whether a report shows a serving primary. The leader of a standby cluster holds the key and accepts no writes.
+     */
     static boolean leads(ClusterState state, AgentReport report) {
         return state.isStandby() ? report.holdsAsStandby() : report.servesWrites();
     }
@@ -84,7 +85,10 @@ public sealed interface LeaderCondition {
         };
     }
 
-    /** An agent that has just attached has not said anything yet, or has not seen its server yet: the last report is old. */
+    /**
+     * An agent that has just connected has not reported yet, or has not checked its server yet, so the last report is
+     * old.
+     */
     private static boolean isStillLooking(Contact.Attached here, NodeView node, Timings timings, Instant now) {
         var silent = node.word().isEmpty();
         var blind = node.postgres()
@@ -117,8 +121,8 @@ public sealed interface LeaderCondition {
     }
 
     /**
-     * How long an agent may take to be heard for the first time. Who has just started and hears nobody knows nothing of the leader:
-     * what it cannot hear is as likely its own doing. So the time counts from when it heard the first of them.
+     * The timeout for an agent's first report. An orchestrator that has just started and reaches no agent may itself be
+     * cut off, so the time counts from its first connection to any of them.
      */
     private static Duration untilHeardAtAll(Contact.Detached gone, Observations seen, Timings timings, Instant now) {
         var usual = timings.silence().multipliedBy(4);
@@ -203,7 +207,10 @@ public sealed interface LeaderCondition {
                         .isPresent();
     }
 
-    /** Another orchestrator may have begun that, by another clock: so it counts from when this one began at the earliest. */
+    /**
+     * Another orchestrator with another clock may have started the restart, so it counts from this one's start at the
+     * earliest.
+     */
     private static boolean isBeingRestarted(
             ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
         return state.instance(leader.instance())
@@ -220,7 +227,10 @@ public sealed interface LeaderCondition {
                 .isPresent();
     }
 
-    /** Without authority it may not start, and for some time it has not got the key back: so its agent cannot reach etcd. */
+    /**
+     * It may not start without a write deadline, and has not got the leader key back for some time, so its agent cannot
+     * reach etcd.
+     */
     private static boolean hasLostItsLease(AgentReport report, Observations seen, Timings timings, Instant now) {
         return report.authority().isZero()
                 && seen.key() instanceof LeaderKey.Absent

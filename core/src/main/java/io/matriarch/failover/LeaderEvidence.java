@@ -14,7 +14,7 @@ final class LeaderEvidence {
 
     private LeaderEvidence() {}
 
-    /** The evidence for a suspicion, as the leader looks now. */
+    /** The evidence for a suspicion of the primary. */
     static List<Evidence> of(Leadership leader, LeaderCondition condition, Observations seen, Instant now) {
         var evidence = new ArrayList<Evidence>();
         switch (condition) {

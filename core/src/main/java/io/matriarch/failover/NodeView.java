@@ -22,16 +22,17 @@ import java.util.Optional;
 /**
  * What is known of one instance, by the orchestrator's own clock.
  *
- * @param report the last that came, also after the channel was lost
- * @param reportedAt when it came
- * @param lastEnd where its WAL ended when it last said so: a server that is coming up says nothing of it, and has lost nothing
- * @param stoppedSince since when its reports say, one after the other, that no process of PostgreSQL is left
+ * @param report the last one, which is kept after the channel is lost
+ * @param reportedAt when it arrived
+ * @param lastEnd the last end of WAL that it reported; a server that is starting reports none, and has lost nothing
+ * @param stoppedSince since when all its reports say that no process of PostgreSQL is left
  * @param lastWellAt when it was last seen accepting writes under a lease
- * @param lastHeldAt when it was last seen holding the leader key as a standby, which is all that the leader of a standby cluster does
- * @param streamingSeenAt on a standby, when it was last seen streaming, confirmed by the leader
- * @param fencedAt when it was last fenced over SSH with nothing left running; forgotten when its agent attaches again
+ * @param lastHeldAt when it was last seen holding the leader key as a standby, which is all that the leader of a
+ *     standby cluster does
+ * @param streamingSeenAt on a standby, when it was last seen streaming, confirmed by the primary
+ * @param fencedAt when it was last fenced over SSH with nothing left running; cleared when its agent connects again
  * @param step what its supervisor is doing, for people
- * @param changes when things last changed that its reports show
+ * @param changes when its WAL position and its health last changed
  */
 @Withers
 public record NodeView(
@@ -51,7 +52,7 @@ public record NodeView(
     /** Bytes of WAL that a server applies within about a second. */
     private static final long APPLIED_SOON = 64L << 20;
 
-    /** Nothing was heard of it. */
+    /** An instance that has never connected. */
     public static NodeView unseen(Instant since) {
         return new NodeView(
                 new Contact.Detached(since, false, "not connected yet"),
@@ -125,7 +126,7 @@ public record NodeView(
         };
     }
 
-    /** What its agent has said over the link it has now. */
+    /** The last report, if it came over the agent's current connection. */
     public Optional<AgentReport> word() {
         return switch (contact) {
             case Contact.Attached here ->
@@ -156,8 +157,8 @@ public record NodeView(
     }
 
     /**
-     * How much of its WAL it would have to apply before it could lead, in whole {@link #APPLIED_SOON}: what is less is a matter of a moment, and
-     * of when it reported.
+     * The WAL that it has to replay before a promotion, in whole {@link #APPLIED_SOON}. A smaller difference takes only
+     * a moment, and depends on when it reported.
      */
     public long backlog() {
         var replayed = postgres().flatMap(PostgresReport::replayed);
@@ -177,12 +178,12 @@ public record NodeView(
                 .isPresent();
     }
 
-    /** Whether it was seen to stream from {@code leader} since that one leads, and confirmed by it. */
+    /** Whether it was seen to stream from {@code leader} since that one's promotion, confirmed by it. */
     public boolean hasStreamedFrom(Leadership leader) {
         return streamingSeenAt.filter(leader.since()::isBefore).isPresent();
     }
 
-    /** Whether its last report showed a standby that had heard from that server, not from another standby, so lately. */
+    /** Whether its last report showed a standby that had had a message directly from that server within that time. */
     public boolean hears(NodeAddress leader, Duration within) {
         return streamFrom(leader)
                 .flatMap(upstream -> upstream.silence())

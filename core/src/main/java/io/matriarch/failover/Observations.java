@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
 /**
  * Everything that is known beside the journal. Volatile: a restarted orchestrator begins with nothing.
  *
- * @param startedAt when this orchestrator began to look
+ * @param startedAt when this orchestrator began to observe
  * @param key what etcd last said of the leader key
  * @param keySince since when it has said so
  * @param recordedEpoch the highest epoch that etcd was ever seen to have recorded
@@ -51,7 +51,7 @@ public record Observations(
         this(startedAt, nodes, key, keySince, recordedEpoch, Optional.empty());
     }
 
-    /** Changed only until it becomes part of one: each report makes new observations, and one copy for each is enough. */
+    /** Not changed once it is part of an instance, so the constructor need not copy it again for each report. */
     private static final class Nodes extends TreeMap<InstanceId, NodeView> {
         private static final long serialVersionUID = 1;
 
@@ -69,7 +69,6 @@ public record Observations(
         return Collections.unmodifiableSortedMap(nodes);
     }
 
-    /** Nothing was seen. */
     public static Observations none(Instant startedAt) {
         return new Observations(
                 startedAt,
@@ -84,7 +83,7 @@ public record Observations(
         return known != null ? known : NodeView.unseen(startedAt);
     }
 
-    /** Since when any agent has been there without a break, as far as it is now. */
+    /** The start of the oldest agent connection that is still open. */
     public Optional<Instant> attachedSince() {
         return attachedSince(nodes.keySet());
     }
@@ -140,12 +139,12 @@ public record Observations(
         return new Observations(startedAt, nodes, key, keySince, recordedEpoch, Optional.of(new Applied(at, declared)));
     }
 
-    /** Whose acknowledgements the leader of {@code epoch} may count, when etcd says so and it is the last epoch there. */
+    /** The synchronous set of the primary of {@code epoch}, if that is the last epoch in etcd. */
     public Optional<StoredStandbys> standbysOf(Epoch epoch) {
         return key.standbys().filter(stored -> stored.record().epoch().equals(epoch));
     }
 
-    /** At which revision of etcd's store the last leader said that it leads on, as far as etcd answers. */
+    /** The etcd revision at which the last primary renewed its claim; empty while etcd is unreachable. */
     public Optional<Long> affirmedAt() {
         return switch (key) {
             case LeaderKey.Held held -> Optional.of(held.affirmedAt());
@@ -164,8 +163,9 @@ public record Observations(
     }
 
     /**
-     * Whether the agent of {@code instance} has said within {@code silence} that it does not accept writes. What it said before
-     * etcd last changed its mind does not count: it may have taken the key since. That it does not answer is no such word.
+     * Whether the agent of {@code instance} has reported within {@code silence} that it accepts no writes. A report
+     * from before the last change of the leader key does not count, because it may have acquired the key since. Nor
+     * does the lack of a report.
      */
     public boolean deniesToLead(InstanceId instance, Duration silence, Instant now) {
         var node = node(instance);
@@ -179,7 +179,7 @@ public record Observations(
         return switch (now) {
             case LeaderKey.Held n ->
                 before instanceof LeaderKey.Held b && b.holder().equals(n.holder());
-            // Somebody may have held it for a moment between two answers.
+            // A member may have held it for a moment between two answers.
             case LeaderKey.Absent n ->
                 before instanceof LeaderKey.Absent b && b.epoch().equals(n.epoch()) && b.affirmedAt() == n.affirmedAt();
             case LeaderKey.Unknown n -> before instanceof LeaderKey.Unknown;

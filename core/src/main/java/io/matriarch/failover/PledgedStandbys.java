@@ -35,8 +35,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Who has pledged an epoch, and who of them may lead in it: by the last reports of agents that are attached. A pledge counts only
- * with its position, for the most advanced has to be known.
+ * The standbys that have detached for an epoch, and which of them may be promoted in it, by the last reports of
+ * connected agents. A standby counts only with its WAL position, because the most advanced has to be known.
  */
 public final class PledgedStandbys {
 
@@ -51,7 +51,7 @@ public final class PledgedStandbys {
     private final Zones zones;
     private final WalTrust trust;
     private final TreeMap<InstanceId, Position> pledged = new TreeMap<>();
-    /** Where the WAL of the old leader ends, when that one has stopped and pledged itself. */
+    /** Where the WAL of the old primary ends, if that has stopped and persisted the epoch itself. */
     private final Optional<Position> end;
 
     /** Where the WAL of a standby ends. On a later timeline it has all that was acknowledged on an earlier one. */
@@ -66,8 +66,8 @@ public final class PledgedStandbys {
     }
 
     /**
-     * @param old the leader from whom they were taken away
-     * @param epoch what they have to have pledged
+     * @param old the primary from which they detach
+     * @param epoch the epoch that they have to have persisted
      */
     public PledgedStandbys(ClusterState state, InstanceId old, Observations seen, Epoch epoch) {
         this.state = state;
@@ -115,7 +115,7 @@ public final class PledgedStandbys {
         return new TreeSet<>(pledged.keySet());
     }
 
-    /** Whether nobody else can pledge for now. */
+    /** Whether every reachable standby has detached. */
     public boolean areAllThatAnswer() {
         return state.instances().keySet().stream()
                 .filter(id -> !id.equals(old) && seen.node(id).isAttached())
@@ -141,7 +141,7 @@ public final class PledgedStandbys {
                 && now.isBefore(change.startedAt().plus(ZONE_WAIT));
     }
 
-    /** Who may lead, having all that the old leader ever acknowledged. */
+    /** The standby to promote. It has every commit that the old primary has acknowledged. */
     public Optional<InstanceId> best(StandbyRecord standbys) {
         var complete = complete(standbys);
         // One of the preferred zone need not be synchronous, and then only the count of detached standbys can qualify
@@ -158,9 +158,9 @@ public final class PledgedStandbys {
     }
 
     /**
-     * Whether the old leader has stopped and pledged itself: then it acknowledges nothing more, whoever else has pledged, and it never
-     * acknowledged anything behind the end of its WAL. That says nothing where {@code standbys} are a later leader's, who was given up and
-     * may have acknowledged more.
+     * Whether the old primary has stopped and persisted the epoch. It then acknowledges nothing more, however many
+     * standbys have detached, and no commit lies beyond the end of its WAL. That proves nothing if {@code standbys} is
+     * the set of a later, aborted candidate, which may have acknowledged more.
      */
     public boolean isEnded(StandbyRecord standbys) {
         return end.isPresent()
@@ -180,7 +180,7 @@ public final class PledgedStandbys {
                         .isPresent();
     }
 
-    /** The best of those it counted that have all of its WAL. No other pledge is needed. */
+    /** The best of its synchronous standbys that have all of its WAL. No other has to detach. */
     private Optional<InstanceId> complete(StandbyRecord standbys) {
         if (!isEnded(standbys)) {
             return Optional.empty();
@@ -204,9 +204,10 @@ public final class PledgedStandbys {
     }
 
     /**
-     * The most advanced of those that may lead, once enough have pledged that are no further that it has all that was ever acknowledged:
-     * of those that run, if that can be one, for they lead at once, and rather of those that are no last resort. Who may not lead counts all the
-     * same; who is ahead of it does not, and holds nobody up who can do without.
+     * The most advanced eligible standby, once enough have detached that are not ahead of it: it then has every
+     * acknowledged commit. Running standbys are preferred, because they are promoted at once, and last resorts avoided.
+     * An ineligible standby counts towards the quorum too. One that is ahead of the candidate does not count, but does
+     * not block it.
      */
     private Optional<InstanceId> mostAdvanced(StandbyRecord standbys) {
         var eligible = new TreeMap<>(pledged);
@@ -242,8 +243,8 @@ public final class PledgedStandbys {
     }
 
     /**
-     * A promotion by hand or a restore may take a timeline number that another leader has. Who was counted by the last one, or was seen
-     * streaming from it, has its WAL; of anybody else the number says nothing.
+     * A manual promotion or a restore may reuse the timeline number of another primary. A standby has the last
+     * primary's WAL if it was synchronous or was seen streaming from it. For any other, the number proves nothing.
      */
     static boolean mayBeOfAnotherFork(ClusterState state, Observations seen, InstanceId id, StandbyRecord standbys) {
         var counted = standbys.inForce().stream().anyMatch(set -> set.standbys().contains(id));
@@ -254,7 +255,10 @@ public final class PledgedStandbys {
                         .isEmpty();
     }
 
-    /** The former primary counts in the old leader's place because it has every commit. A clone from a backup or a standby may have taken those from it. */
+    /**
+     * The predecessor of the old primary counts in its place because it has every commit. A clone from a backup or a
+     * standby may have taken those from it.
+     */
     static boolean mayBeClonedPredecessor(
             ClusterState state, Observations seen, InstanceId old, InstanceId id, StandbyRecord standbys) {
         return standbys.former().stream().anyMatch(set -> set.standbys().containsAll(List.of(old, id)))
@@ -314,7 +318,7 @@ public final class PledgedStandbys {
                         .isPresent();
     }
 
-    /** One that is stopped is started as a standby of nobody first. */
+    /** A stopped standby is first started without an upstream. */
     private static boolean isStandby(NodeView node) {
         return node.isRunningStandby()
                 || node.postgres()
@@ -325,7 +329,7 @@ public final class PledgedStandbys {
                         .isPresent();
     }
 
-    /** A verdict on every instance but the old leader. */
+    /** A verdict on every instance but the old primary. */
     public List<CandidateVerdict> verdicts(InstanceId chosen) {
         return state.instances().keySet().stream()
                 .filter(id -> !id.equals(old))
@@ -354,7 +358,7 @@ public final class PledgedStandbys {
                 has.flatMap(position -> most.map(end -> end.bytesAheadOf(position.lsn()))));
     }
 
-    /** Each pledge as a fact on which the choice rests. */
+    /** The position of each detached member, on which the choice rests. */
     public List<Evidence> evidence(Instant now) {
         var all = new TreeMap<>(pledged);
         end.ifPresent(last -> all.put(old, last));
@@ -364,7 +368,7 @@ public final class PledgedStandbys {
                 .toList();
     }
 
-    /** What {@code next} has from the old leader and nobody else, if it was seen streaming from it. */
+    /** The WAL that {@code next} has from the old primary alone, if it was seen streaming from it. */
     public Optional<SharedWal> sharedBy(InstanceId next) {
         return state.leader()
                 .filter(leader -> seen.node(next).hasStreamedFrom(leader))
@@ -374,7 +378,10 @@ public final class PledgedStandbys {
                                 .with(asFar(has, next, leader))));
     }
 
-    /** Who else got all of that from the old leader, or is that one, and has stopped there. */
+    /**
+     * The other standbys that have exactly that WAL from the old primary, and the old primary itself if it has stopped
+     * there.
+     */
     private List<InstanceId> asFar(Position end, InstanceId next, Leadership leader) {
         var others = new ArrayList<>(pledged.entrySet().stream()
                 .filter(other ->
@@ -388,8 +395,8 @@ public final class PledgedStandbys {
     }
 
     /**
-     * Whose acknowledgements {@code next} shall need: of the others that may acknowledge and have pledged, for they are there; where there are none,
-     * of all that may, so that writes wait for the first that comes.
+     * The synchronous set of {@code next}: the other detached standbys that may acknowledge, because they are
+     * reachable. If there are none, all that may acknowledge, so that commits wait for the first to connect.
      */
     public StandbySet standbysOf(InstanceId next) {
         var others = state.instances().values().stream()

@@ -34,7 +34,7 @@ final class PrimaryTimeline {
                 .orElse(leader);
     }
 
-    /** Given a spent timeline number: a reported promotion would have recorded that number as the leader's. */
+    /** If the promotion had been reported, the spent timeline number would be recorded as the primary's. */
     private static boolean isPromotionUnreported(Leadership leader) {
         return leader.unfinished().orElse(null) instanceof LeadershipChange.Failover failover
                 && !failover.from().equals(Optional.of(failover.to()));

@@ -27,7 +27,10 @@ public final class RecordedObservations {
 
     private RecordedObservations() {}
 
-    /** @param withSlots whether users' replication slots matter, as they do for a switchover; the agents' jobs and backups are included with them */
+    /**
+     * @param withSlots whether users' replication slots matter, as they do for a switchover; the agents' jobs and
+     *     backups are included with them
+     */
     public static Observed of(ClusterState state, Observations seen, boolean withSlots) {
         var nodes = state.instances().keySet().stream()
                 .map(id -> node(id, seen.node(id), state.isLedBy(id), withSlots))

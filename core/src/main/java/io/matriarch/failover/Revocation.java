@@ -19,13 +19,14 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Durability mode quorum: the lease of a suspected leader is not waited for. Enough of its standbys are detached that it can acknowledge
- * nothing any more, and the most advanced of them leads (docs/quorum.md). A wrong suspicion loses no data but aborts every open transaction,
- * so that is done at once only when the postmaster is dead or its host is gone. One that may be slow has to show no progress first.
+ * Failover in quorum mode, which does not wait for the lease of a suspected primary. Enough of its standbys are
+ * detached that it can acknowledge no commit, and the most advanced of them is promoted (docs/quorum.md). A wrong
+ * suspicion loses no data but aborts every open transaction, so that is done at once only when the postmaster is dead
+ * or its host is gone. A primary that may only be slow has to show no progress first.
  */
 final class Revocation implements FailoverRule {
 
-    /** How long PostgreSQL of a leader whose agent is there may look unwell. */
+    /** How long a primary with a reachable agent may be unhealthy. */
     private static final Duration UNWELL = Duration.ofSeconds(2);
 
     private final ClusterState state;
@@ -51,8 +52,8 @@ final class Revocation implements FailoverRule {
     }
 
     /**
-     * Its agent says that PostgreSQL has ended: no witness is needed. One standby that has all of its WAL is enough, for its agent will
-     * pledge itself. Without that, and without enough standbys, it is restarted where it is.
+     * Its agent reports that PostgreSQL has exited, so no witness is needed. One standby with all of its WAL is enough,
+     * because that agent persists the new epoch too. Without such a standby or a quorum, it is restarted in place.
      */
     @Override
     public Assessment whenStopped(LeaderCondition.Stopped stopped) {
@@ -118,15 +119,15 @@ final class Revocation implements FailoverRule {
                 .findFirst();
     }
 
-    /** Whether one that it counted may have more than it said last; for a bounded time. */
+    /** Whether a synchronous standby may have more WAL than it last reported. It is waited for a bounded time. */
     private boolean isWorthAsking(LeaderCondition.Stopped stopped) {
         return now.isBefore(stopped.seenAt().plus(timings.evidenceWait()))
                 && standbys.counted().anyMatch(id -> !seen.node(id).reportedAfter(stopped.seenAt()));
     }
 
     /**
-     * Whether it was told of a later epoch in which nobody came to lead, and was not let go on since: it may be well, and have ended
-     * because of that alone. One without room on its disk has not.
+     * Whether it may have stopped only because it received the epoch of an aborted failover, and has not been tried
+     * again since. A full disk or damaged WAL is another cause.
      */
     private boolean wasStoppedInVain() {
         return leader.epoch().isBefore(state.epoch())
@@ -156,7 +157,7 @@ final class Revocation implements FailoverRule {
                 standbys.record().map(StoredStandbys::revision));
     }
 
-    /** Its agent is there and says that PostgreSQL does not serve. */
+    /** Its agent is reachable and reports that PostgreSQL does not serve. */
     @Override
     public Assessment whenUnhealthy(LeaderCondition.Unhealthy unhealthy) {
         var said = said(unhealthy);
@@ -191,7 +192,7 @@ final class Revocation implements FailoverRule {
                 : refuse(said.evidence());
     }
 
-    /** The orchestrator does not hear it; the standbys are the witnesses, and the leader key. */
+    /** The orchestrator cannot reach its agent, so the standbys and the leader key are the witnesses. */
     @Override
     public Assessment whenUnreachable(LeaderCondition.Unreachable gone) {
         var said = said(gone);
@@ -284,7 +285,7 @@ final class Revocation implements FailoverRule {
         };
     }
 
-    /** Who starts or stops may be well soon; who has been unwell for long will not be. */
+    /** A server that is starting or stopping may be healthy soon. One that has been unhealthy for long will not be. */
     private int doubt(LeaderCondition condition) {
         if (!(condition instanceof LeaderCondition.Unhealthy unhealthy)) {
             return Testimony.NOTHING;

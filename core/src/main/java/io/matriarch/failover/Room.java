@@ -9,20 +9,20 @@ import io.matriarch.protocol.internal.host.Standing;
 import java.util.Optional;
 
 /**
- * What is left on the disks of servers. A primary on a full disk runs, answers, and refuses writes; it cannot end a checkpoint
- * either, so it neither hands over nor starts again.
+ * The free disk space of servers. A primary on a full disk runs, answers, and refuses writes. It cannot finish a
+ * checkpoint either, so it can neither switch over nor start again.
  */
 public final class Room {
 
-    /** With less than a file of WAL left, tables do not grow, and the next checkpoint may be the last. */
+    /** With less than a WAL segment left, tables do not grow, and the next checkpoint may be the last. */
     private static final long SPENT_BYTES = 16L << 20;
 
-    /** More than twice what makes an agent call a disk full. */
+    /** More than twice the limit at which an agent reports a full disk. */
     private static final long AMPLE_BYTES = 2L << 30;
 
     private Room() {}
 
-    /** Whether nothing is left there, by its last report. */
+    /** Whether its disk is full, by its last report. */
     public static boolean isSpent(NodeView node) {
         return left(node).filter(bytes -> bytes < SPENT_BYTES).isPresent();
     }
@@ -35,12 +35,15 @@ public final class Room {
                         .anyMatch(volume -> volume.freeBytes() < SPENT_BYTES);
     }
 
-    /** Whether it can take over from one that has no room, without being the next. */
+    /** Whether it has enough space to take over from a full primary without filling up too. */
     public static boolean isAmple(NodeView node) {
         return left(node).filter(bytes -> bytes > AMPLE_BYTES).isPresent();
     }
 
-    /** Whether {@code leader} has none and whoever may lead instead has enough: then it matters not who of them will. */
+    /**
+     * Whether the disk of {@code leader} is full and every candidate has ample space, so that it does not matter which
+     * is promoted.
+     */
     static boolean isOnlyElsewhere(ClusterState state, InstanceId leader, Observations seen) {
         if (!isSpent(seen.node(leader))) {
             return false;

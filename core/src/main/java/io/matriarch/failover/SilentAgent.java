@@ -63,7 +63,10 @@ record SilentAgent(ClusterState state, Leadership leader, Observations seen, Tim
                 .formatted(timeout().toSeconds());
     }
 
-    /** Whether this decider has itself heard other agents for the whole timeout, and neither it nor etcd has heard the primary's. */
+    /**
+     * Whether other agents have been connected for the whole timeout, while the primary's has reached neither this
+     * decider nor etcd.
+     */
     boolean isAbsentTooLong() {
         return hasHeardOthersFor(timeout())
                 && hasLasted(seen.startedAt(), timeout())

@@ -36,19 +36,28 @@ final class SynchronousStandbys {
         this.now = now;
     }
 
-    /** Whether each of its commits waits for standbys, as far as etcd knows: then they can vouch for it, however long its lease is over. */
+    /**
+     * Whether each of the primary's commits waits for standbys, by etcd. They can then extend its write deadline,
+     * however long ago its lease has expired.
+     */
     boolean areRequired() {
         return seen.standbysOf(leader.epoch())
                 .filter(stored -> !stored.record().inForce().contains(StandbySet.NONE))
                 .isPresent();
     }
 
-    /** The one in etcd: the leader's, or that of a candidate which took the key and did not come to lead. That one has the leader's sets, too. */
+    /**
+     * The set in etcd: the primary's, or that of a candidate that acquired the leader key and was not promoted, which
+     * includes the primary's sets.
+     */
     Optional<StoredStandbys> record() {
         return seen.key().standbys().filter(stored -> !stored.record().epoch().isBefore(leader.epoch()));
     }
 
-    /** Whether enough standbys can be asked to pledge, and one of them may lead; asked in vain, they would only be missed. */
+    /**
+     * The set, if enough standbys can detach and one of them is promotable. Detaching fewer would only cost the primary
+     * its standbys.
+     */
     Optional<StoredStandbys> revocable() {
         return revocableBy(counting());
     }
@@ -103,8 +112,9 @@ final class SynchronousStandbys {
     }
 
     /**
-     * Whether the network separates it from so many of its standbys that it can acknowledge nothing. One alone would have no standby to
-     * acknowledge its own writes, and is as likely to be the one that is cut off.
+     * Whether the network separates the primary from so many standbys that it can acknowledge no commit. A single
+     * standby is not enough: it would have none to acknowledge its own writes, and may itself be the one that is cut
+     * off.
      */
     boolean isDeserted() {
         var lost = unconnected();
@@ -122,7 +132,7 @@ final class SynchronousStandbys {
                 .toList();
     }
 
-    /** The standbys that say they hear the leader, or those that say they do not. */
+    /** The standbys that receive from the primary, or those that do not. */
     List<InstanceId> witnesses(boolean hearing) {
         return reachable().stream()
                 .filter(id -> seen.node(id).isRunningStandby())

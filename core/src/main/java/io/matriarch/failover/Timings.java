@@ -8,18 +8,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that follows from {@code pg_rto}.
  *
- * <p>When etcd changes its own leader it refreshes every lease, so a ttl may have to be waited for twice: ttl is a third of the
- * rto, which leaves another third for detection, fencing and promotion in that worst case.
+ * <p>When etcd changes its own leader it refreshes every lease, so a ttl may have to be waited for twice: ttl is a
+ * third of the rto, which leaves another third for detection, fencing and promotion in that worst case.
  *
  * @param lease how the leader lease is kept
- * @param silence after how long without a word an attached agent counts as unreachable
- * @param standbySilence after how long without a message from the leader a standby counts as cut off
+ * @param silence after how long without a message a connected agent counts as unreachable
+ * @param standbySilence after how long without a message from the primary a standby counts as cut off
  * @param evidenceWait how long a decision may wait for fresh reports of standbys
  * @param promotion how long a candidate may take before another is tried
- * @param demotion how long a leader may take to stop at a switchover before it is abandoned
+ * @param demotion how long a primary may take to stop before its switchover is aborted
  * @param restart how long a restart in place may take before a failover within {@code pg_rpo} is preferred
- * @param stall how long a primary whose host answers may make no progress at all before it is replaced: as much of {@code pg_rto} as
- *     leaves time to fail over, in async mode also to wait for its lease
+ * @param stall how long a primary whose host answers may make no progress at all before it is replaced: as much of
+ *     {@code pg_rto} as leaves time to fail over, in async mode also to wait for its lease
  */
 public record Timings(
         LeaseTimings lease,
@@ -31,7 +31,7 @@ public record Timings(
         Duration restart,
         Duration stall) {
 
-    /** The shortest {@code pg_rto} that leaves room for a lease: etcd itself allows no ttl below 2 s. */
+    /** The shortest {@code pg_rto} that allows a lease: etcd itself grants no ttl below 2 s. */
     public static final Duration SHORTEST_RTO = Duration.ofSeconds(9);
 
     /** In quorum mode a host that answers no handshake counts as gone after this part of {@code pg_rto}. */
@@ -41,7 +41,7 @@ public record Timings(
 
     private record Known(Duration rto, boolean quorum, Timings timings) {}
 
-    /** What was asked for last. They are asked for all the time, and mostly of one cluster or of clusters that are alike. */
+    /** The last result. Timings are needed for every message, and mostly for the same settings. */
     private static volatile @Nullable Known last;
 
     /** The timings for an rto of {@link #SHORTEST_RTO} or more, in the cluster's durability mode. */
@@ -89,7 +89,7 @@ public record Timings(
         return Duration.ofMillis(silence.toMillis() / 2);
     }
 
-    /** No lease is waited for. */
+    /** A failover in quorum mode does not wait for the lease. */
     private Timings forQuorum(Duration rto) {
         var gone = bounded(rto.toMillis() / QUORUM_SILENCES_IN_RTO, 1_000, 5_000);
         return new Timings(

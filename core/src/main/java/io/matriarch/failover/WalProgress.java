@@ -24,7 +24,7 @@ public final class WalProgress {
     /** For how long there has been none. The time before this decider began counts once it has watched enough, if the primary's agent accounts for it. */
     static Duration absentFor(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
         var primary = seen.node(leader.instance());
-        // Its agent says that commits hang only when they have for that long.
+        // Its agent reports that commits hang only after they have hung for that long.
         var well = primary.report().filter(AgentReport::commitsHang).isPresent()
                 ? primary.lastWellAt().map(at -> at.minus(timings.tolerance()))
                 : primary.lastWellAt();

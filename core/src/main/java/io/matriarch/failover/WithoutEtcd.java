@@ -7,27 +7,30 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import java.util.Optional;
 
-/** What it means for a decision that a leader goes on without etcd, by the promises of all others (docs/etcd.md). */
+/**
+ * What failsafe mode means for a decision: the primary goes on without etcd, with the acknowledgements of all other
+ * members (docs/etcd.md).
+ */
 final class WithoutEtcd {
 
     private WithoutEtcd() {}
 
     /**
-     * Whether etcd answers neither the leader's agent nor this orchestrator: then nobody could take the leader key, and who is told to
-     * would only be in the way of the leader. An agent that has just been started has not found that out yet; those know it whom the last one
-     * has asked.
+     * Whether etcd answers neither the primary's agent nor this orchestrator. No candidate could acquire the leader key
+     * then, and an attempt would only disturb the primary. An agent that has just started does not know that yet, but
+     * the members that acknowledged its predecessor's request do.
      */
     static boolean isEverybody(ClusterState state, Leadership leader, Observations seen) {
         return seen.key() instanceof LeaderKey.Unknown && isAnybodyBound(state, leader, seen);
     }
 
-    /** Whether etcd answers this orchestrator, and has not answered the leader's agent for as long as its lease lasted. */
+    /** Whether etcd answers this orchestrator, and has not answered the primary's agent for the length of its lease. */
     static boolean isOnlyTheLeader(Leadership leader, Observations seen) {
         return seen.key() instanceof LeaderKey.Absent
                 && appeal(seen.node(leader.instance())).isPresent();
     }
 
-    /** Whether somebody has promised the leader to take no leader key, and keeps to it still. */
+    /** Whether any member is still bound by its acknowledgement not to acquire the leader key. */
     static boolean isAnybodyBound(ClusterState state, Leadership leader, Observations seen) {
         return state.instances().keySet().stream()
                 .map(seen::node)

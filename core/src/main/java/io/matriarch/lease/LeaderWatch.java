@@ -51,9 +51,9 @@ public interface LeaderWatch extends AutoCloseable {
     /** What etcd says of the leader key. */
     sealed interface LeaderKey {
         /**
-         * Somebody holds it, for that epoch.
+         * A member holds it, for that epoch.
          *
-         * @param affirmedAt the revision at which whoever took that epoch last said that it leads
+         * @param affirmedAt the revision at which the holder of that epoch last renewed its claim
          */
         record Held(
                 String holder,
@@ -69,17 +69,17 @@ public interface LeaderWatch extends AutoCloseable {
                 this(holder, epoch, revision, standbys, affirmedAt, Optional.empty());
             }
 
-            /** Said at an earlier revision than any other. */
+            /** With a claim at revision 0. */
             public Held(String holder, Epoch epoch, long revision, Optional<StoredStandbys> standbys) {
                 this(holder, epoch, revision, standbys, 0);
             }
         }
 
         /**
-         * Nobody holds it; {@code epoch} was the last to be recorded.
+         * No member holds it; {@code epoch} was the last to be recorded.
          *
-         * @param affirmedAt as of {@link Held}
-         * @param lastHolder who acquired {@code epoch}
+         * @param affirmedAt as in {@link Held}
+         * @param lastHolder the member that acquired {@code epoch}
          */
         record Absent(
                 Epoch epoch,
@@ -105,7 +105,7 @@ public interface LeaderWatch extends AutoCloseable {
                 this(epoch, revision, standbys, affirmedAt, Optional.empty());
             }
 
-            /** Said at an earlier revision than any other. */
+            /** With a claim at revision 0. */
             public Absent(Epoch epoch, long revision, Optional<StoredStandbys> standbys) {
                 this(epoch, revision, standbys, 0);
             }
@@ -124,7 +124,7 @@ public interface LeaderWatch extends AutoCloseable {
             }
         }
 
-        /** Whose acknowledgements the leader may count, as far as that is recorded. */
+        /** The primary's synchronous set, if etcd records one. */
         Optional<StoredStandbys> standbys();
 
         /** The primary that has recorded that its standbys may lag by more than {@code pg_rpo}. */

@@ -3,8 +3,8 @@ package io.matriarch.lease;
 import io.matriarch.protocol.cluster.StandbyRecord;
 
 /**
- * A record of standbys as it stands in etcd.
+ * The synchronous set as etcd stores it.
  *
- * @param revision the store's, at which it was written: as long as that is the same, so is the record
+ * @param revision the etcd revision at which it was written; the same revision means the same record
  */
 public record StoredStandbys(StandbyRecord record, long revision) {}

@@ -2,11 +2,11 @@ package io.matriarch.runtime;
 
 import java.lang.management.ManagementFactory;
 
-/** Monotonic time, for deadlines: never set back by anybody. */
+/** Monotonic time, for deadlines. It is never set back. */
 @FunctionalInterface
 public interface Ticker {
 
-    /** Nanoseconds since some fixed moment; only differences mean something. */
+    /** Nanoseconds since an arbitrary moment; only differences have a meaning. */
     long nanos();
 
     /** The machine's monotonic clock. */
@@ -14,7 +14,7 @@ public interface Ticker {
         return System::nanoTime;
     }
 
-    /** The processor time that whatever thread asks has used. */
+    /** The CPU time of the calling thread. */
     static Ticker processor() {
         return ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime;
     }

@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The ports of PostgreSQL and of its pooler at the virtual address, where clients expect them as on any node. The servers listen on their
- * own addresses, and cannot begin to on another without a restart; so these are services like the declared ones. One that listens everywhere
- * answers there by itself.
+ * Makes the ports of PostgreSQL and PgBouncer available at the virtual IP, where clients expect them. The servers
+ * listen on their own addresses, and need a restart to add another, so these ports are HAProxy services like the
+ * declared ones. A server that listens on all addresses needs none.
  */
 public final class AtVirtualAddress {
 
     private AtVirtualAddress() {}
 
-    /** None without such an address. */
+    /** Empty without a virtual IP. */
     public static List<ServiceSpec> of(ClusterSettings settings) {
         var around = settings.around();
         return around.virtualAddress().stream()

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Where a service leads now, by what is known of its members: what its health checks find a moment later. */
+/** Where a service routes to, by what is known of its members. Its health checks find the same a moment later. */
 public final class Routing {
 
     private Routing() {}
@@ -16,9 +16,9 @@ public final class Routing {
     /**
      * The members that new connections go to.
      *
-     * @param leader who leads and accepts writes
-     * @param isWell whether a member serves reads: it leads, or it streams
-     * @param isSynchronous whether the leader counts what a member acknowledges
+     * @param leader the primary, if it accepts writes
+     * @param isWell whether a member serves reads: it is the primary, or it streams
+     * @param isSynchronous whether a member is a synchronous standby
      */
     public static List<InstanceId> of(
             ServiceSpec service,
@@ -36,12 +36,12 @@ public final class Routing {
                 .toList();
         var first =
                 passing.stream().filter(participant -> !participant.backup()).toList();
-        // Of its backups HAProxy uses one at a time.
+        // HAProxy uses one backup server at a time.
         return (first.isEmpty() ? passing.stream().limit(1).toList() : first)
                 .stream().map(Participant::member).map(Member::instance).toList();
     }
 
-    /** Whether a member that is well passes the service's check, leading or not. */
+    /** Whether a healthy member passes the service's check. */
     private static boolean passes(ServiceSpec service, Member member, boolean leads, boolean synchronous) {
         var replica =
                 !leads && !member.patroni().noloadbalance() && member.status().isEmpty();

@@ -33,9 +33,9 @@ public final class Selector {
     }
 
     /**
-     * Reads an expression.
+     * Parses an expression.
      *
-     * @throws IllegalArgumentException when it is none; the message says where
+     * @throws IllegalArgumentException if it is malformed; the message says where
      */
     public static Selector parse(String text) {
         if (PARSED.size() >= MOST_PARSED) {
@@ -52,7 +52,7 @@ public final class Selector {
         }
     }
 
-    /** Those of {@code members} that it selects; nobody when it selects something else than members. */
+    /** The {@code members} that it selects; empty if its result is not a list of members. */
     List<Map<String, Object>> select(List<Map<String, Object>> members) {
         return expression.search(members) instanceof List<?> found
                 ? members.stream().filter(found::contains).toList()

@@ -11,30 +11,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Who takes part in a service. Roles are those of now: whoever leads is the primary, whatever was declared. */
+/** The members of a service. Roles are the current ones, whatever the inventory declares. */
 public final class ServiceMembers {
 
-    /** Checks that the leader alone passes. */
+    /** The checks that only the primary passes. */
     public static final List<String> ASKS_WHO_LEADS = List.of("/", "/primary", "/leader", "/read-write", "/master");
 
     private static final List<String> ASKS_FOR_A_REPLICA =
             List.of("/replica", "/sync", "/synchronous", "/quorum", "/async", "/asynchronous");
 
     /**
-     * What takes the place of the checks that ask who leads, where a pooler leads to the leader. 404 says that another leads: whoever is
-     * there may stay, and nobody new shall come.
+     * Replaces those checks where a pooler forwards to the primary. 404 means that another member is primary: open
+     * connections stay, and no new ones are sent.
      */
     public static final String ASKS_WHO_POOLS_FOR_THE_LEADER = "/pooled-primary";
 
     /**
-     * What precedes any other check where a pooler leads to the server of its node. 404 says that the server is away for a moment: whoever is
-     * there waits, and nobody new shall come.
+     * The prefix of any other check where a pooler forwards to its own server. 404 means that the server is away for a
+     * moment: open connections wait, and no new ones are sent.
      */
     public static final String POOLED = "/pooled";
 
     /**
-     * What one agent asks another during a change of primary, with {@code ?epoch=N}. 200 says that its pooler leads to its own server, and
-     * holds the clients unless that accepts writes. 404 says that it does not.
+     * What one agent asks another during a change of primary, with {@code ?epoch=N}. 200 means that its pooler forwards
+     * to its own server, and holds the clients until that accepts writes. 404 means that it does not.
      */
     public static final String ASKS_WHETHER_CLIENTS_ARE_HELD = "/pooled-successor";
 
@@ -44,7 +44,7 @@ public final class ServiceMembers {
     private ServiceMembers() {}
 
     /**
-     * One that takes part.
+     * A member of a service.
      *
      * @param backup whether it serves only when no other can
      */
@@ -59,8 +59,8 @@ public final class ServiceMembers {
     /**
      * The participants of a service, in the order of {@code members}.
      *
-     * @param leader who leads now, when that is known
-     * @throws IllegalArgumentException when the service selects by something that is no JMESPath expression
+     * @param leader the current primary, if it is known
+     * @throws IllegalArgumentException if a selector of the service is not a JMESPath expression
      */
     public static List<Participant> of(ServiceSpec service, List<Member> members, Optional<InstanceId> leader) {
         var variables =
@@ -79,12 +79,12 @@ public final class ServiceMembers {
         return List.copyOf(participants);
     }
 
-    /** Whoever asks for all does not want to read what was true an hour ago: a delayed member is there for those who select it. */
+    /** A service for all members must not return stale reads, so a delayed member has to be selected explicitly. */
     private static boolean isMeant(Member member, ServiceSpec service) {
         return member.delay().isEmpty() || !service.selector().replace(" ", "").equals(ServiceSpec.ALL);
     }
 
-    /** Whether its check is one that no leader passes. */
+    /** Whether the primary never passes its check. */
     public static boolean isForReplicasAlone(ServiceSpec service) {
         return ASKS_FOR_A_REPLICA.contains(service.check().replaceFirst("[?].*", ""));
     }

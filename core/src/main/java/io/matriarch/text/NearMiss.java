@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** What somebody who mistyped a word most likely meant. */
+/** Suggests the word that a mistyped one most likely stands for. */
 public final class NearMiss {
 
     private static final int LONGEST_WORD = 100;

@@ -20,7 +20,7 @@ public enum Admission {
         /** A bootstrap, a failover or a switchover. */
         LEADER_CHANGE,
         RESTART_OR_REINIT,
-        /** It can be taken again, so it gives way. */
+        /** A backup can be taken again, so other commands may supersede it. */
         BACKUP,
         /** Any change of the primary makes it void. */
         RESTORE,

@@ -13,10 +13,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What every decision about a cluster is a function of. */
+/** The inputs of every decision about a cluster. */
 public record DecisionContext(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
 
-    /** For decisions that are only looked at. */
+    /** For decisions that are only shown, and so use up no operation ids. */
     public static DecisionContext preview(ClusterState state, Observations seen, Instant now) {
         return new DecisionContext(state, seen, now, () -> new OperationId("preview"));
     }
@@ -62,7 +62,7 @@ public record DecisionContext(ClusterState state, Observations seen, Instant now
                 .isPresent();
     }
 
-    /** The members for which {@code which} holds, in the order of their names. */
+    /** The members for which {@code which} holds, ordered by name. */
     public List<InstanceId> members(Predicate<InstanceId> which) {
         return state.instances().keySet().stream().filter(which).toList();
     }

@@ -31,7 +31,10 @@ public interface Operation {
     /** Where it is now. */
     Progress progress();
 
-    /** Whether the deadline that it shows has come. Whoever enforces a deadline asks this, or the source of {@link #progress}. */
+    /**
+     * Whether the deadline that it shows has passed. Code that enforces a deadline asks this, or the source of {@link
+     * #progress}.
+     */
     default boolean isDue(Instant now) {
         return !now.isBefore(progress().deadline());
     }
@@ -64,7 +67,7 @@ public interface Operation {
         return title() + " is in progress";
     }
 
-    /** Whether it has that instance to itself. */
+    /** Whether it needs exclusive use of that instance. */
     default boolean occupies(InstanceId instance) {
         return false;
     }
@@ -94,7 +97,7 @@ public interface Operation {
         /** For work that may only be slow, and for a choice that is the operator's. */
         public static final String OVERDUE = "it is reported as overdue, and goes on";
 
-        /** The phase's word for a constant. */
+        /** The name of a phase, from its enum constant. */
         public static String word(Enum<?> phase) {
             return phase.name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
@@ -104,7 +107,7 @@ public interface Operation {
      * A way to end it.
      *
      * @param continuesAs the operation whose end the caller waits for
-     * @param loses what is given up, for people
+     * @param loses what is lost, for people
      */
     record Ending(Optional<OperationId> continuesAs, List<ClusterEvent> events, String loses) {
 

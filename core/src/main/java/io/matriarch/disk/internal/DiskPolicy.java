@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The stages of a filling disk on one member (docs/storage.md). The switchover needs the other members, and is {@code Relief}'s. */
+/**
+ * The stages of a filling disk on one member (docs/storage.md). The switchover needs the other members, and is decided
+ * by {@code DiskFullSwitchover}.
+ */
 public final class DiskPolicy {
 
     private static final String READ_ONLY = "default_transaction_read_only";

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * What {@link DiskPolicy} remembers. The agent stores it, so a new component is an {@code Optional}.
  *
  * @param episodes by the name of the volume
- * @param refusesWrites whether it runs as primary and does so
+ * @param refusesWrites whether it runs as primary and refuses writes
  * @param releasing the slots that the next checkpoint invalidates
  * @param parameters that override postgresql.conf
  */

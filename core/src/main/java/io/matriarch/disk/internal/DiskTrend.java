@@ -14,7 +14,10 @@ public record DiskTrend(List<Sample> samples) {
     private static final List<Duration> WINDOWS =
             Stream.of(6, 30, 180, 900, 3_600, 21_600).map(Duration::ofSeconds).toList();
 
-    /** A rate is extrapolated over this many times the period in which it was seen, so a short load on a large disk is no news. */
+    /**
+     * A rate is extrapolated over this many times the period in which it was seen, so a short load on a large disk
+     * causes no warning.
+     */
     private static final int REACH = 4;
 
     /** Samples are about this fraction of their age apart. */

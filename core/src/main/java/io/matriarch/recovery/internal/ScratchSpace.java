@@ -8,7 +8,7 @@ import java.util.Optional;
 /** The disk space that a restored copy needs beside a server in use. */
 public final class ScratchSpace {
 
-    /** Of the replayed WAL, so much is kept: the largest record fits. */
+    /** How much of the replayed WAL is kept: the largest record fits. */
     public static final long KEPT_WAL_BYTES = 1L << 30;
 
     /** What a restore leaves free. */

@@ -65,8 +65,8 @@ record TargetTimelines(SystemArchive archive, TimelineLog log, List<SystemArchiv
     }
 
     /**
-     * Of {@link #current}, those whose archived WAL has nothing that a failover has given up. The next timeline uses the same transaction
-     * IDs again.
+     * Of {@link #current}, those whose archived WAL has nothing that a failover has discarded. The next timeline uses
+     * the same transaction IDs again.
      */
     List<Timeline> withoutDiscardedWal() {
         var ends = new TreeMap<Timeline, Lsn>();
@@ -85,7 +85,7 @@ record TargetTimelines(SystemArchive archive, TimelineLog log, List<SystemArchiv
                 .toList();
     }
 
-    /** Of {@link #current}, those whose WAL at that position no failover has given up. */
+    /** Of {@link #current}, those whose WAL at that position no failover has discarded. */
     List<Timeline> having(Lsn position) {
         return current().stream()
                 .limit(1

@@ -45,7 +45,7 @@ public final class PoolLimits {
     private final boolean isNeeded;
     private final boolean isByRole;
 
-    /** Of each role, or of each database. */
+    /** The connection limit of each role, or of each database. */
     private final int share;
 
     public PoolLimits(ClusterSettings settings, PoolerSpec pooler) {

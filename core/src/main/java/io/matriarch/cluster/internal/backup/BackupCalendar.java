@@ -22,10 +22,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Starts backups and drills when they are due. It lives as long as one orchestrator's actor: a time without one is skipped.
+ * Starts backups and drills when they are due. It lives as long as one orchestrator's actor: a time without one is
+ * skipped.
  *
  * @param backupsAt up to when the schedule of backups has been carried out
- * @param orderedAt when this has last started a backup
+ * @param orderedAt when it last started a backup
  */
 public record BackupCalendar(CommandDecider decider, Instant backupsAt, Instant orderedAt, Instant drillsAt) {
 

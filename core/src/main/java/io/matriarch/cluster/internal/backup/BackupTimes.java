@@ -16,15 +16,16 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * When backups are due: at the declared times, and soon after somebody has come to lead who has none, or none since others led: their WAL is
- * not in his archive. Where all share a bucket the next leader goes on with the backups of the last.
+ * When backups are due: at the declared times, and soon after a promotion if the new primary has no backup, or none
+ * since another member was primary, whose WAL its archive lacks. With a shared repository it continues the backups of
+ * the old primary.
  */
 final class BackupTimes {
 
-    /** Clients and standbys come back first. */
+    /** The delay after a promotion, so that clients and standbys reconnect first. */
     static final Duration SETTLED = Duration.ofSeconds(30);
 
-    /** When it came to nothing. */
+    /** The pause before a failed backup is repeated. */
     static final Duration AGAIN = Duration.ofHours(1);
 
     private BackupTimes() {}
@@ -32,8 +33,8 @@ final class BackupTimes {
     /**
      * What is due at {@code now}.
      *
-     * @param last up to when the declared times have been looked at
-     * @param ordered when a backup was last ordered from here
+     * @param last up to when the declared times have been checked
+     * @param ordered when the calendar last started a backup
      */
     static Optional<BackupType> due(ClusterState state, Observations seen, Instant last, Instant ordered, Instant now) {
         var declared = state.settings().around().backups();
@@ -49,7 +50,7 @@ final class BackupTimes {
         return due(declared.get(), leader.since(), onHost, archive, last, ordered, now);
     }
 
-    /** The most complete that is due, of a leader that leads since {@code ledSince}. */
+    /** The most complete type of backup that is due, on a primary that was promoted at {@code ledSince}. */
     static Optional<BackupType> due(
             BackupSpec declared,
             Instant ledSince,
@@ -72,7 +73,7 @@ final class BackupTimes {
                 .min(Comparator.naturalOrder());
     }
 
-    /** Without which nothing can be restored of what is written from now on. */
+    /** The backup without which no new write could be restored. */
     private static Optional<BackupType> needed(BackupSpec declared, Instant ledSince, ArchiveReport archive) {
         if (archive.backups().isEmpty()) {
             return Optional.of(BackupType.FULL).filter(_ -> declared.beginsByItself());
@@ -85,7 +86,7 @@ final class BackupTimes {
         return goesOn ? Optional.empty() : Optional.of(BackupType.INCR);
     }
 
-    /** Then the agent says when another one is of use. */
+    /** The agent then reports itself when a new backup is needed. */
     private static boolean hasDamagedBackups(NodeView primary) {
         return primary.storage()
                 .integrityOrNone()

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What comes of a restore. It has cost nobody anything until its data are there, whole and recovered: then the instance that has them leads
- * with them, under a new epoch, and all others follow.
+ * Acts on the outcome of a restore. The cluster is untouched until the data are completely recovered. Then their
+ * instance becomes primary with them in a new epoch, and all others follow.
  */
 public final class RestoreProgress {
 
@@ -47,7 +47,10 @@ public final class RestoreProgress {
                         state, new FailoverDecision(state, seen, now).afterRestore(instance.id(), task));
     }
 
-    /** Timelines are told apart by their numbers alone, and the new leader's may have the number that the restored data have. */
+    /**
+     * Timelines are told apart by their numbers alone, and the new primary's may have the number that the restored data
+     * have.
+     */
     public static Optional<String> overtaken(ClusterState state, InstanceTask task) {
         return state.leader()
                 .filter(leader -> leader.since().isAfter(task.startedAt()))
@@ -56,7 +59,7 @@ public final class RestoreProgress {
                                 .formatted(leader.instance()));
     }
 
-    /** Whoever led until now stops when it is told to; one that nobody can tell has to be out. */
+    /** A reachable primary stops when it is told to. An unreachable one has to be fenced. */
     private static Optional<String> unfenced(ClusterState state, Observations seen, InstanceId instance, Instant now) {
         return state.leader()
                 .filter(leader -> !leader.instance().equals(instance)

@@ -30,7 +30,7 @@ public final class CatalogProgress {
 
     private CatalogProgress() {}
 
-    /** What follows from the report of a primary that is well. */
+    /** What follows from the report of a healthy primary. */
     public static List<ClusterEvent> events(ClusterState state, Observations seen, Instant now) {
         var leader = state.leader().orElseThrow();
         var report = report(seen, leader);

@@ -19,7 +19,7 @@ public final class ClockWatch {
 
     private static final Duration FIRST_REPORT = Duration.ofSeconds(10);
 
-    /** The primary's when the clocks last agreed, or when the actor started. */
+    /** The primary's timeline when the clocks last agreed, or when the actor started. */
     private int lastTrueTimeline;
 
     public ClockWatch(ClusterState recovered) {

@@ -92,7 +92,7 @@ public record ApplyDecider(ClusterState state, Observations seen, Instant now, I
         return events.stream().reduce(state, ClusterState::evolve, (_, last) -> last);
     }
 
-    /** Parameters are brought to the servers; also those of before, when something still waits for a restart. */
+    /** Starts a rollout if parameters have changed, or if earlier ones still wait for a restart. */
     private Optional<OperationId> rollout(ClusterState declared, List<ClusterEvent> events) {
         var changed = state.instances().keySet().stream()
                 .flatMap(id -> ParameterChange.of(state.settingsOf(id), declared.settingsOf(id)).names().stream())

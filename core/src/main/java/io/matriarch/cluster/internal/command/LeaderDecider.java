@@ -30,7 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides the switchovers and failovers that are asked for. */
+/** Decides the switchovers and failovers that an operator requests. */
 public record LeaderDecider(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
 
     /** How far behind the candidate of a switchover may be: what is shipped within the shutdown. */
@@ -140,13 +140,16 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
                         .manual(operation, chosen.get(), ranking, reasonOf(command), evidenceOf(leader, command))));
     }
 
-    /** Whether, in quorum mode, what is wanted may lose something: whoever else can take over loses nothing, also by force. */
+    /**
+     * Whether, in quorum mode, the request may lose commits. A failover that can detach the standbys loses none, even
+     * with force.
+     */
     private boolean mayOnlyBeForced(Leadership leader, ClusterCommand.Failover command) {
         return command.candidate().isPresent()
                 || FailoverPolicy.revocable(state, leader, seen, now).isEmpty();
     }
 
-    /** In quorum mode the most advanced of those that have pledged leads: who that is shows only then. */
+    /** In quorum mode the most advanced detached standby is promoted, which is known only after they have detached. */
     private Decision revocation(Leadership leader, ClusterCommand.Failover command) {
         var standbys = FailoverPolicy.revocable(state, leader, seen, now);
         var refusal = command.candidate().flatMap(candidate -> refusalOfCandidate(leader, candidate));
@@ -192,8 +195,8 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
     }
 
     /**
-     * Whether a switchover should be tried for that command. Where it is not strict, that is the way without a loss to a named standby, and
-     * away from a primary that commits alone.
+     * Whether a switchover should be tried for that command. Without {@code pg_sync_strict}, that is the lossless way
+     * to a named standby, and away from a primary that commits alone.
      */
     public boolean prefersSwitchover(ClusterCommand.Failover command) {
         return NeededStandbys.areOptional(state)

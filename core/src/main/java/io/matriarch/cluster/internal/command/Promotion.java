@@ -19,12 +19,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When a standby cluster comes to accept writes of its own: once it is declared without an upstream. Nothing but this event makes a member
- * writable. The standby leader is promoted if it is healthy. One that is unreachable may renew its lease for ever, so another member is
- * promoted in its place; that needs no fencing, because a standby leader accepts no writes.
+ * Promotes a standby cluster once it is declared without an upstream. Only this event makes a member writable. The
+ * standby leader is promoted if it is healthy. One that is unreachable may renew its lease for ever, so another member
+ * is promoted in its place; that needs no fencing, because a standby leader accepts no writes.
  */
 public final class Promotion {
-    /** In timeouts of a promotion. */
+    /** The longest attempt, in promotion timeouts. */
     private static final int LONGEST_TURN = 30;
 
     private Promotion() {}
@@ -54,9 +54,10 @@ public final class Promotion {
     }
 
     /**
-     * The same operation goes on with another member, if the one that was to be promoted has become unreachable or has failed.
+     * The same operation goes on with another member, if the one that was to be promoted has become unreachable or has
+     * failed.
      *
-     * @param failure why that one is waited for no longer
+     * @param failure why that one has failed
      */
     public static Optional<PromotionStarted> again(
             ClusterState state,

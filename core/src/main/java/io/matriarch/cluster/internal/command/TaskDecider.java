@@ -106,7 +106,7 @@ public record TaskDecider(ClusterState state, Observations seen, Instant now, Id
                 TaskKind.RESTORE, operation -> InstanceTaskStarted.restore(operation, id, command.restoration(), now));
     }
 
-    /** A repository on each node holds what was backed up while that one led. */
+    /** A local repository holds only the backups from the time when its host was primary. */
     public Optional<InstanceId> whereBackupsAre() {
         var leader = state.leader().map(Leadership::instance);
         return Stream.concat(leader.stream(), state.instances().keySet().stream())

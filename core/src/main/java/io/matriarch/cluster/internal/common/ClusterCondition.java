@@ -22,7 +22,7 @@ public final class ClusterCondition {
 
     private ClusterCondition() {}
 
-    /** Whether nothing is under way, and by the last word of each instance it is as it should be. */
+    /** Whether no operation is running, and every instance is healthy by its last report. */
     public static boolean isAllWell(ClusterState state, Observations seen) {
         if (!isCalm(state)
                 || state.rollout().isPresent()
@@ -42,7 +42,7 @@ public final class ClusterCondition {
         return true;
     }
 
-    /** Whether nothing is under way: it has a leader, and nothing is waited for or held against it. */
+    /** Whether it has an unsuspected primary, and no change of primary, site switch or offline upgrade is running. */
     public static boolean isCalm(ClusterState state) {
         return state.lifecycle() == Lifecycle.MANAGED
                 && !state.isOutdated()
@@ -74,7 +74,7 @@ public final class ClusterCondition {
                 : Optional.empty();
     }
 
-    /** The repositories of backups, by the instance that has seen them. */
+    /** The backup repositories, by the instance that reports them. */
     public static SortedMap<InstanceId, ArchiveReport> archives(ClusterState state, Observations seen) {
         var archives = new TreeMap<InstanceId, ArchiveReport>();
         state.instances()

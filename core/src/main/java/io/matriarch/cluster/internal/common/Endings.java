@@ -32,7 +32,7 @@ public final class Endings {
         return "the shutdown of %s was already ordered, so writes may have stopped".formatted(primary);
     }
 
-    /** What stays of a change of leader that ends now, to be appended to a reason; mostly empty. */
+    /** The side effects of a change of primary that ends now, to be appended to a reason; mostly empty. */
     public static String left(LeadershipChange change) {
         return switch (change) {
             case LeadershipChange.Failover c
@@ -45,7 +45,7 @@ public final class Endings {
     }
 
     /**
-     * What stays of a task that does not complete, to be appended to a reason; empty for a backup.
+     * The side effects of a task that does not complete, to be appended to a reason; empty for a backup.
      *
      * @param hasEnded whether its agent has reported the failure
      */

@@ -25,7 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Going on without hosts whose fencing cannot be proven, on the operator's word that they are off. */
+/** Goes on without hosts whose fencing cannot be proven, when an operator states that they are off. */
 public final class LostHosts {
 
     public static final String ONE_COPY =
@@ -36,13 +36,13 @@ public final class LostHosts {
 
     private LostHosts() {}
 
-    /** For the record. */
+    /** The operator's statement, for the journal. */
     public static String word(DecisionContext context) {
         var lost = unreachable(context);
         return lost.isEmpty() ? "an operator forced it" : "an operator states that these hosts are off: " + lost;
     }
 
-    /** What the operator has to know before giving that word. */
+    /** What the operator has to know before making that statement. */
     public static String warning(DecisionContext context, StandbySet next) {
         var lost = unreachable(context);
         return (lost.isEmpty() ? "" : "; first make sure that these hosts are off: " + lost)
@@ -80,7 +80,10 @@ public final class LostHosts {
         return Zones.of(state).restrict(primary, state.standbysOf(standbys));
     }
 
-    /** Whether neither its host, the leader key nor a standby shows that the primary runs. No word overrules those. */
+    /**
+     * Whether neither its host, the leader key nor a standby shows that the primary runs. An operator cannot overrule
+     * those.
+     */
     public static boolean isPrimarySilent(DecisionContext context) {
         var seen = context.seen();
         var primary = context.state()
@@ -177,7 +180,7 @@ public final class LostHosts {
                                 .isPresent());
     }
 
-    /** PostgreSQL is stopped and the leader key given back. */
+    /** Whether PostgreSQL is stopped and the leader key released. */
     public static boolean isAtRest(NodeView node) {
         return node.report()
                 .map(AgentReport::postgres)

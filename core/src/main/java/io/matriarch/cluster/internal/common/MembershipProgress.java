@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Which standbys have joined or were lost; asked only while the leader is well. */
+/** Which standbys have joined or were lost; asked only while the primary is healthy. */
 public final class MembershipProgress {
 
     private MembershipProgress() {}
@@ -74,7 +74,7 @@ public final class MembershipProgress {
                 .isPresent();
     }
 
-    /** An agent that remembers its leader also reports its rebuilds. */
+    /** An agent that remembers its last primary also reports its rebuilds. */
     private static Optional<Epoch> lastRebuiltIn(StorageReport storage) {
         return storage.lastLeader()
                 .map(_ -> storage.rebuilds().stream()
@@ -83,7 +83,10 @@ public final class MembershipProgress {
                         .reduce(Epoch.NONE, (_, later) -> later));
     }
 
-    /** A short break, the time that followers take to find a new leader, and what the leader's agent could not confirm: all that is no loss. */
+    /**
+     * Whether a standby has not streamed for long. A short break does not count, nor the time to connect to a new
+     * primary, nor a time in which the primary's agent could confirm nothing.
+     */
     public static boolean isOutOfTouch(
             ClusterState state, Observations seen, NodeView node, Timings timings, Instant now) {
         var leader = state.leader();
@@ -91,7 +94,7 @@ public final class MembershipProgress {
                 || !(seen.node(leader.get().instance()).contact() instanceof Contact.Attached(var confirming))) {
             return false;
         }
-        // A leader whose agent is late confirms nothing, and may be the one that is gone.
+        // A primary whose agent is late confirms nothing, and may itself be the one that has failed.
         if (!seen.node(leader.get().instance()).reportedAfter(now.minus(timings.silence()))) {
             return false;
         }

@@ -6,8 +6,9 @@ import io.matriarch.protocol.id.InstanceId;
 import java.time.Duration;
 
 /**
- * Whether the lease of a primary lets it hand over. Heartbeat writes and failsafe acknowledgements extend its write deadline only while it is
- * assigned to be primary. Once it is told to stop, the watchdog kills it at the end of its lease, whether or not its last WAL is shipped.
+ * Whether the lease of a primary allows a switchover. Heartbeat writes and failsafe acknowledgements extend its write
+ * deadline only while it is assigned to be primary. Once it is told to stop, the watchdog kills it at the end of its
+ * lease, whether or not its last WAL is shipped.
  */
 public record PrimaryLease(DecisionContext context, InstanceId primary) {
 

@@ -11,9 +11,9 @@ import io.matriarch.protocol.id.InstanceId;
 import java.util.Optional;
 
 /**
- * What standbys take off the leader where they are declared to: others stream by way of them ({@code replicatefrom}), or are copied from
- * them ({@code clonefrom}). Only while they have joined and no change of leader is under way: otherwise everybody turns to the leader
- * itself, and nobody is left behind for want of another.
+ * The standbys that others stream from ({@code replicatefrom}) or are cloned from ({@code clonefrom}). They are used
+ * only while they have joined and no change of primary is running. Otherwise every member uses the primary, so that
+ * none depends on a missing standby.
  */
 public final class Relays {
 
@@ -32,10 +32,11 @@ public final class Relays {
     }
 
     /**
-     * Who is to stream by way of another follows the leader itself until that one was seen to stream from it since it leads. It may have to be
-     * replaced by a copy first, on a timeline of the same number that forked off elsewhere: PostgreSQL would write that over what the other has.
+     * A cascading standby follows the primary directly until its upstream has streamed from that primary. The upstream
+     * may first need a new clone, because it is on a timeline of the same number that forked elsewhere, and PostgreSQL
+     * would write that WAL over the cascading standby's.
      *
-     * @param before what the instance was told last: so it stays as long as the leader or that one is not heard
+     * @param before the instance's last assignment, which stays while the primary or the upstream has no current report
      */
     public static Assignment asSoonAsTheyFollow(
             ClusterState state, Assignment next, Optional<Assignment> before, Observations seen) {
@@ -56,7 +57,7 @@ public final class Relays {
         return isDirect ? follow.directly() : next;
     }
 
-    /** Whom {@code id} is copied from instead of the leader. */
+    /** The standby from which {@code id} is cloned instead of the primary. */
     public static Optional<InstanceState> sourceFor(ClusterState state, InstanceId id) {
         return state.instances().values().stream()
                 .filter(other -> other.spec().patroni().clonefrom())

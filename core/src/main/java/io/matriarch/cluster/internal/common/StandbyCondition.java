@@ -15,8 +15,8 @@ public final class StandbyCondition {
     private StandbyCondition() {}
 
     /**
-     * Whether a standby is where it belongs: it streams. One that is delayed may have to apply first what it has, as late as ever, and runs
-     * meanwhile; so it is waited for only until it has streamed once.
+     * Whether a standby streams, or is not expected to. A delayed one may first have to replay its WAL, with its delay,
+     * so it is waited for only until it has streamed once.
      */
     public static boolean isInPlace(ClusterState state, Observations seen, InstanceState instance) {
         return Streaming.isConfirmed(state, seen, instance.id())
@@ -24,7 +24,7 @@ public final class StandbyCondition {
                 || isInArchiveRecovery(state, seen, instance);
     }
 
-    /** Whether it is tagged nostream and runs as a standby of the current leader, with no obstacle. */
+    /** Whether it is tagged nostream and runs as a standby of the current primary, with no obstacle. */
     public static boolean isInArchiveRecovery(ClusterState state, Observations seen, InstanceState instance) {
         if (!instance.spec().patroni().nostream()) {
             return false;
@@ -40,7 +40,7 @@ public final class StandbyCondition {
                         .isPresent();
     }
 
-    /** By how much it is to be late, for itself or as all of a standby cluster are. */
+    /** Its own replay delay, or that of its standby cluster. */
     public static Optional<Duration> delay(ClusterState state, InstanceState instance) {
         return instance.spec().delay().or(() -> state.upstream().flatMap(UpstreamSpec::delay));
     }

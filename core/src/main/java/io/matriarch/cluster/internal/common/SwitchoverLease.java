@@ -49,7 +49,8 @@ public record SwitchoverLease(DecisionContext context, LeadershipChange.Switchov
         }
         var now = context.now();
         var silence = context.timings().silence();
-        // One that has ended says so at once when it gives the key back, or is still reading its WAL.
+        // A stopped primary reports that as soon as it releases the leader key, unless its agent is still reading the
+        // WAL.
         var readsWal = primary.word()
                 .filter(_ -> primary.reportedAfter(now.minus(silence)))
                 .flatMap(AgentReport::activity)

@@ -236,7 +236,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
         return report().flatMap(AgentReport::ailment).filter(FAULTS::contains);
     }
 
-    /** Whether the server is left because something is wrong with it. */
+    /** Whether the server is stopped because of a fault. */
     public boolean fleesFault() {
         return (suspicion().isPresent() && report().isPresent())
                 || diskFault().isPresent()
@@ -255,7 +255,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
                 .isPresent();
     }
 
-    /** The steps of a rollout have its prohibition, except for a switchover that flees a fault. */
+    /** The steps of a rollout inherit its {@code --no-terminate}, except for a switchover away from a fault. */
     boolean isTerminationForbidden() {
         return isDecided(operation, false)
                 || context.state()

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Has the recorded phase of a move attempted, one attempt at a time. Part of the cluster actor. */
+/** Attempts the recorded phase of a move, one attempt at a time. Part of the cluster actor. */
 public final class EtcdMoveDriver {
 
     private static final Duration REPEAT_AFTER = Duration.ofSeconds(1);

@@ -36,7 +36,7 @@ public record HandoverOperation(DecisionContext context, Handover handover) impl
     private static final Set<HandoverStep> RESUMABLE = Set.of(
             HandoverStep.MOVE_STANDBY, HandoverStep.MANAGE_PRIMARY, HandoverStep.DROP_SLOTS, HandoverStep.SUSPEND);
 
-    /** The steps of an adoption before any Patroni is stopped. */
+    /** The steps of an adoption before Patroni is stopped on any host. */
     public static final Set<HandoverStep> UNDOABLE =
             Set.of(HandoverStep.INSTALL, HandoverStep.PAUSE_PATRONI, HandoverStep.VERIFY, HandoverStep.PREPARE);
 

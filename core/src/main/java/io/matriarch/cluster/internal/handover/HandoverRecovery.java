@@ -34,7 +34,7 @@ import java.util.Optional;
 /** What an adoption or a release does when it loses a host, so that one of the two systems can act again (docs/operations.md). */
 public record HandoverRecovery(DecisionContext context, Handover handover) {
 
-    /** Of the steps that are aborted if they cannot finish. */
+    /** The timeout of the steps that are aborted if they cannot finish. */
     public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** The events that take the place of the current step; mostly none. */
@@ -103,7 +103,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
         var seen = context.seen();
         var why = primary() + " is unreachable";
         var standbys = state.standbys().standbys();
-        // A takeover that never hears that it has the lease ends without an agent.
+        // An agent whose takeover never learns that it has the lease exits again.
         var agentHasRun = handover.step() != HandoverStep.START_PRIMARY_AGENT
                 || seen.node(primary()).reportedAfter(handover.startedAt());
         if (!agentHasRun || !seen.recordedEpoch().equals(state.epoch())) {
@@ -181,7 +181,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
                 context.now());
     }
 
-    /** Goes on without the primary, on the operator's word. */
+    /** Goes on without the primary, when an operator states that it is off. */
     Optional<Ending> withoutPrimary() {
         if (handover.kind().adopts()) {
             return isPrimaryLost()

@@ -31,11 +31,11 @@ import java.util.stream.Stream;
 /** What a {@link HostRequest} leads to. */
 public record HostDecider(DecisionContext context, CommandDecider decider, InstanceId instance) {
 
-    /** They describe the old machine, or name its member. */
+    /** Settings that describe the old machine, or name its member. */
     private static final List<String> NOT_INHERITED =
             List.of(NamedSetting.SSH_HOST.key(), NamedSetting.MEMBER_NAME.key());
 
-    /** The state as if the host of that instance were like the primary's. */
+    /** The state as if the host of that instance had the same software as the primary's. */
     public static ClusterState consenting(ClusterState state, InstanceId id) {
         return state.evolve(new HostSoftwareChanged(id, Software.NONE, Instant.EPOCH));
     }

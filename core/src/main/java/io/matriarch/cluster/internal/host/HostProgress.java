@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The steps of {@code work} that its cluster takes by itself. It asks for none during a leader change. */
+/** The steps of {@code work} that its cluster takes by itself. None is taken during a change of primary. */
 public record HostProgress(DecisionContext context, InstanceState member, HostWork work) {
 
     /** What a standby may have left to replay when it returns to service. */
@@ -46,7 +46,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
 
     private static final List<String> PROXIES = List.of("haproxy", "pgbouncer", "pgbouncer-leader");
 
-    /** Comes before all other decisions, which rest on it. */
+    /** Records a change of a host's software. It comes before all other decisions, which depend on it. */
     public static Optional<ClusterEvent> software(ClusterState state, Observations seen, Instant now) {
         for (var member : state.instances().values()) {
             var found = seen.node(member.id()).word().flatMap(report -> unrecorded(member, report));
@@ -79,7 +79,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
                         context, member, member.hostOrNone().work().orElseThrow()));
     }
 
-    /** Of the clients, once nothing else is left to wait for. */
+    /** The drain of the clients, once nothing else is left to wait for. */
     public static Optional<Drain> drain(DecisionContext context, InstanceState member) {
         return member.hostOrNone()
                 .work()

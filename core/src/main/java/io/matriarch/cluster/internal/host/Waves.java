@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  */
 public final class Waves {
 
-    /** How the failure of a host begins that was left alone. */
+    /** The prefix of the failure of a host on which nothing was started. */
     public static final String NOT_BEGUN = "not begun";
 
     private static final int MOST_AT_ONCE = 16;

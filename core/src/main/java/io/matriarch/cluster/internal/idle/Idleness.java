@@ -23,8 +23,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A cluster is idle while neither time nor a report without news can lead to a decision or an order. A rule that waits for a time, or that
- * reads a report's figures, needs a line here: otherwise it is only evaluated at the next change, or after {@link #LONGEST}.
+ * A cluster is idle while neither time nor an unchanged report can lead to a decision or an order. A rule that waits
+ * for a time, or that reads a report's figures, needs a line here: otherwise it is only evaluated at the next change,
+ * or after {@link #LONGEST}.
  */
 public final class Idleness {
 

@@ -34,9 +34,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Brings a journal that is older than its cluster up to date (docs/orchestrators.md). It changes nothing on any host: the instance that acquired
- * the leader key last is recorded as the leader, in the epoch that it already has. If that instance has failed, the failover policy replaces
- * it afterwards, by its usual rules.
+ * Brings a journal that is older than its cluster up to date (docs/orchestrators.md). It changes nothing on any host:
+ * the instance that acquired the leader key last is recorded as the primary, in the epoch that it already has. If that
+ * instance has failed, the failover policy replaces it afterwards, by its usual rules.
  */
 public final class AdoptionProgress {
 
@@ -97,7 +97,10 @@ public final class AdoptionProgress {
                 .map(progress -> progress.earlier.waitingFor(progress.found.silent(), DATA));
     }
 
-    /** The answer to {@code failover --force} where the journal does not know the leader: go on with the members that have reported. */
+    /**
+     * The answer to {@code failover --force} where the journal does not know the primary: go on with the members that
+     * have reported.
+     */
     public static Decision force(DecisionContext context, ClusterCommand.Failover consent) {
         var state = context.state();
         var progress = new AdoptionProgress(state, context.seen(), context.now());

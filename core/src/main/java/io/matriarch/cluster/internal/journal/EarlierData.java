@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the member with the latest history where the journal does not know it: after a {@code remove}, or in an empty or outdated journal. */
+/**
+ * Finds the member with the latest data where the journal does not know it: after a {@code remove}, or in an empty or
+ * outdated journal.
+ */
 public record EarlierData(FoundCluster found) {
 
     private static final Comparator<AgentReport> LATEST_LAST = Comparator.comparing(
@@ -32,7 +35,7 @@ public record EarlierData(FoundCluster found) {
                 && state.handover().isEmpty();
     }
 
-    /** Why no member can be told to lead without an operator's consent. */
+    /** Why no member can be made primary without an operator's consent. */
     Optional<String> obstacle() {
         var claim = found.leader();
         var stranger = found.lastLeaderOutside(claim.map(Claim::epoch).orElse(Epoch.NONE));
@@ -64,12 +67,15 @@ public record EarlierData(FoundCluster found) {
                 .isPresent();
     }
 
-    /** Whether a silent member may have led since an outdated journal ended, without etcd knowing it. */
+    /**
+     * Whether a member that has not reported may have been primary since an outdated journal ended, without etcd
+     * knowing it.
+     */
     boolean mayHaveUnseenLeader() {
         return found.state().leader().isPresent() && !found.silent().isEmpty() && !isInEtcd();
     }
 
-    /** They have all that it has acknowledged, and a failover proves that before it replaces it. */
+    /** They have all commits that it has acknowledged, and a failover proves that before it replaces it. */
     private boolean hadSynchronousStandbys(Claim claim) {
         return found.state().isQuorum() && !found.standbys(claim).isEmpty();
     }
@@ -88,14 +94,14 @@ public record EarlierData(FoundCluster found) {
                 .formatted(found.state().name(), whom);
     }
 
-    /** The last leader on record, or else the member with the most WAL in a new epoch. */
+    /** The last primary on record, or else the member with the most WAL in a new epoch. */
     Optional<Claim> leader() {
         return found.leader()
                 .filter(claim -> !isOutrun(claim))
                 .or(() -> mostAdvanced().map(id -> inNewEpoch(id, 1)));
     }
 
-    /** The leader under an operator's consent; empty if its candidate has no data, or is never promoted. */
+    /** The primary under an operator's consent; empty if its candidate has no data, or is never promoted. */
     Optional<Claim> forced(ClusterCommand.Failover consent) {
         return consent.candidate()
                 .or(this::withoutCandidate)

@@ -66,7 +66,10 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
                 .reduce((best, next) -> best.epoch().isBefore(next.epoch()) ? next : best);
     }
 
-    /** A member that returns from another history does not depose a primary on which the journal, etcd and its own agent agree. */
+    /**
+     * The primaries that agents remember. A member that returns from another timeline does not replace a primary on
+     * which the journal, etcd and its own agent agree.
+     */
     private Stream<LastLeader> remembered() {
         var isServing = state.leader()
                 .filter(leader -> seen.isHeldBy(leader.instance()) && !isUnconfirmed(leader.instance()))
@@ -98,7 +101,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
         return report.storage().flatMap(StorageReport::lastLeader);
     }
 
-    /** An instance that is no member, and has led after {@code epoch}. */
+    /** An instance that is not a member, and was primary after {@code epoch}. */
     Optional<String> lastLeaderOutside(Epoch epoch) {
         return Stream.concat(
                         JournalGap.lastHolder(seen).filter(_ -> epoch.isBefore(epochInEtcd())).stream(),
@@ -142,7 +145,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
         return state.instances().keySet().stream().flatMap(id -> report(id).stream());
     }
 
-    /** The leader's system identifier; where it reports none, those of the others. */
+    /** The primary's system identifier; if it reports none, those of the others. */
     List<SystemIdentifier> systems(InstanceId leader) {
         return report(leader)
                 .flatMap(report -> report.postgres().system())
@@ -153,7 +156,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
                         .toList());
     }
 
-    /** The leader's timeline; where it reports none, the highest of the others. */
+    /** The primary's timeline; if it reports none, the highest of the others. */
     Optional<Timeline> timeline(InstanceId leader, SystemIdentifier system) {
         return report(leader).flatMap(report -> report.postgres().timeline()).or(() -> highestTimeline(system));
     }
@@ -168,7 +171,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
         return reports().filter(report -> report.postgres().system().equals(Optional.of(system)));
     }
 
-    /** @param isForced whether an operator has consented to go on without members that may have a later history */
+    /** @param isForced whether an operator has consented to go on without members that may have later data */
     ClusterAdopted adopted(Claim leader, SystemIdentifier system, Timeline timeline, boolean isForced) {
         var newer = JournalGap.newerConfiguration(state, seen);
         var last = lastLeaders()

@@ -28,8 +28,9 @@ public final class JournalGap {
     }
 
     /**
-     * Whether the journal's primary may have been replaced, which an etcd that has lost its data would not notice. Without an epoch from etcd
-     * only the members can tell, so they are heard first. That wait is bounded while etcd does not answer and the primary runs.
+     * Whether the journal's primary may have been replaced, which an etcd that has lost its data would not show.
+     * Without an epoch from etcd only the members can tell, so their reports are awaited. That wait is bounded while
+     * etcd does not answer and the primary runs.
      */
     public static boolean doubtsLeader(ClusterState state, Observations seen, Instant now) {
         if (state.epoch().isBefore(highestEpoch(state, seen))
@@ -48,8 +49,9 @@ public final class JournalGap {
     }
 
     /**
-     * Whether only the journal, which may have been restored, says that a silent member has not replaced the leader. A leader that this
-     * orchestrator has chosen needs no witness, nor one that is yet to hear of its epoch, as after {@code failover --force}.
+     * Whether only the journal, which may have been restored, says that a silent member has not replaced the primary. A
+     * primary that this orchestrator has chosen needs no witness, nor one that is yet to receive its epoch, as after
+     * {@code failover --force}.
      */
     private static boolean lacksWitness(ClusterState state, Observations seen) {
         return seen.recordedEpoch().equals(Epoch.NONE)
@@ -104,7 +106,7 @@ public final class JournalGap {
         return newest;
     }
 
-    /** Of the journal, etcd and the agents. An epoch is in the journal before it is anywhere else. */
+    /** The highest epoch of the journal, etcd and the agents. An epoch is in the journal before it is anywhere else. */
     static Epoch highestEpoch(ClusterState state, Observations seen) {
         var highest = state.epoch().isBefore(seen.recordedEpoch()) ? seen.recordedEpoch() : state.epoch();
         for (var node : seen.nodes().values()) {

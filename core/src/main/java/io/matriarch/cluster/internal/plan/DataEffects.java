@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The plans of the commands that can give up commits, data directories or backups. */
+/** The plans of the commands that can lose commits, data directories or backups. */
 record DataEffects(Draft plan) {
 
     void failover(FailoverStarted started) {

@@ -120,7 +120,7 @@ final class Draft {
         primary = Optional.of(id);
     }
 
-    /** In place of what follows from the members that run afterwards. */
+    /** Replaces the protection that would follow from the members that run afterwards. */
     void protection(String sentence) {
         protection = List.of(sentence);
     }

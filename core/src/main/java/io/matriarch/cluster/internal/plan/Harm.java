@@ -9,7 +9,7 @@ import java.util.UUID;
 /**
  * A consequence to which an operator has to agree.
  *
- * @param subject what it hits, without the figures that change from one second to the next
+ * @param subject what it affects, without the figures that change from one second to the next
  */
 public record Harm(Kind kind, String subject, String sentence) {
 

@@ -92,7 +92,7 @@ public final class Planner {
                         .isEmpty());
     }
 
-    /** Empty where the host decides. */
+    /** Empty where the value depends on the host. */
     private static Optional<Long> number(ClusterSettings settings, String name) {
         return Optional.ofNullable(
                         new DefaultParameters(settings).withDeclared().get(name))

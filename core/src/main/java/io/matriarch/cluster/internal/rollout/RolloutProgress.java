@@ -34,21 +34,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Brings other parameters to a cluster that goes on serving; asked only while the leader is well. Nobody is restarted before all have
- * read them and none refuses one. Then standbys are, one at a time, and the next only when the last streams again; the leader comes at the
- * end, and hands over to one that is through with it.
+ * Applies changed parameters while the cluster serves; asked only while the primary is healthy. No member is restarted
+ * before all have reloaded them and none rejects one. Then the standbys restart one at a time, each after the previous
+ * one streams again. The primary comes last, and switches over to a standby that has the new values.
  *
- * <p>A standby does not start with fewer connections than its primary has, and some other settings are like that. Where less is declared,
- * standbys keep what they have ({@link ParameterReport#held}), the leader is restarted where it is, and they follow.
+ * <p>A standby does not start with a lower {@code max_connections} than its primary's, and some other settings are like
+ * that. If such a value is lowered, the standbys keep the old one ({@link ParameterReport#held}) until the primary has
+ * been restarted in place.
  *
- * <p>A rolling restart or a minor upgrade is the same, with a {@link RestartPlan} that names further instances to restart.
+ * <p>A rolling restart or a minor upgrade is the same, with a {@link RestartPlan} that names further instances to
+ * restart.
  */
 public final class RolloutProgress {
 
-    /** An instance that is not back by then will not be soon, and somebody should look at it. */
+    /** An instance that is not back by then needs an operator. */
     static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    /** Once with what is more than before, once with what is less. */
+    /** One restart for the values that were raised, and one for those that were lowered. */
     private static final int MOST_TURNS = 2;
 
     private final ClusterState state;
@@ -150,12 +152,15 @@ public final class RolloutProgress {
                 .isPresent();
     }
 
-    /** For whom the next step has to wait. */
+    /** What the next step waits for. */
     private Optional<String> missing() {
         return instances().flatMap(instance -> missing(instance).stream()).findFirst();
     }
 
-    /** Whoever is lost, and not by us, is not waited for: it reads its configuration when it starts again. */
+    /**
+     * A member that was lost for another reason than its restart is not waited for: it reads its configuration when it
+     * starts again.
+     */
     private Optional<String> missing(InstanceState instance) {
         var id = instance.id();
         if (rollout.turns().containsKey(id) && !isBack(instance)) {
@@ -216,7 +221,10 @@ public final class RolloutProgress {
         return NeededStandbys.awaitAdmission(context, others, rollout.lastStepAt());
     }
 
-    /** So that somebody could take over, and so that in quorum mode writes do not wait; the only standby has to go all the same. */
+    /**
+     * Enough standbys have to stream for a failover, and in quorum mode for commits. The only standby is restarted all
+     * the same.
+     */
     private boolean isEnoughWithout(InstanceId id) {
         var others = instances()
                 .filter(other -> StandbyCondition.delay(state, other).isEmpty()
@@ -232,8 +240,8 @@ public final class RolloutProgress {
     }
 
     /**
-     * A switchover takes a fraction of the time that a server needs to stop and to start, and clients of a pooler do not notice it. Only
-     * where nobody else has the parameters the leader is restarted where it is.
+     * A switchover takes a fraction of the time of a restart, and clients of a pooler do not notice it. The primary is
+     * restarted in place only if no standby has the parameters.
      */
     private Optional<List<ClusterEvent>> leaderAtLast() {
         if (isDone(leader.instance())) {
@@ -311,7 +319,7 @@ public final class RolloutProgress {
         };
     }
 
-    /** What is missing may come by itself; an orchestrator that has just recovered has not heard anybody yet. */
+    /** Waits until the deadline. An orchestrator that has just started has no reports yet. */
     private List<ClusterEvent> await(String what) {
         return !new RolloutOperation(context, rollout).isDue(now)
                 ? List.of()
@@ -326,7 +334,7 @@ public final class RolloutProgress {
         return state.instances().values().stream();
     }
 
-    /** Of a server that runs and can be asked. */
+    /** Present for a reachable server that runs. */
     private Optional<ParameterReport> parameters(InstanceId id) {
         return Optional.of(seen.node(id))
                 .filter(NodeView::isAttached)

@@ -105,7 +105,7 @@ public final class RotationProgress {
                 .map(delayed -> "the exporter of the delayed standby %s logs in with it".formatted(delayed.id()));
     }
 
-    /** To be asked only while the leader is well. */
+    /** To be asked only while the primary is healthy. */
     public static Optional<ClusterEvent> event(ClusterState state, Leadership leader, Observations seen, Instant now) {
         return RotationOperation.in(DecisionContext.preview(state, seen, now))
                 .findFirst()
@@ -177,7 +177,7 @@ public final class RotationProgress {
                 .findFirst();
     }
 
-    /** By the word of its upstream, which knows of it also when its agent is unreachable. */
+    /** By the report of its upstream, which lists it even when its own agent is unreachable. */
     private boolean streams(InstanceId id) {
         return state.instances().keySet().stream()
                 .flatMap(upstream -> server(upstream).stream())

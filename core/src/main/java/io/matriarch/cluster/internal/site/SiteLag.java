@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** How far the standby site is behind, as seen from either site. */
 record SiteLag(SiteView view) {
 
-    /** WAL that the standby site has not replayed; empty while the other site is out of sight. */
+    /** WAL that the standby site has not replayed; empty while the other site is unreachable. */
     Optional<Long> bytes() {
         var own = view.server(view.leader());
         return view.state().isStandby()
@@ -66,7 +66,7 @@ record SiteLag(SiteView view) {
                 .orElse("");
     }
 
-    /** What a promotion without a token gives up, for people. */
+    /** What a promotion without a token loses, for people. */
     String possibleLoss() {
         if (view.record().role() == SiteRole.FENCED) {
             return "all that %s has committed since its promotion".formatted(view.peer());

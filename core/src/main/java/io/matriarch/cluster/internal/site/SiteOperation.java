@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A cluster's part in a change of direction. */
+/** A cluster's part in a site switch. */
 public record SiteOperation(DecisionContext context, SiteSwitch running) implements Operation {
 
     private static final Duration CHECKPOINT = Duration.ofMinutes(5);

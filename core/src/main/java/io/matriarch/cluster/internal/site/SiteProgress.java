@@ -30,8 +30,9 @@ import java.util.Optional;
 /**
  * The next step of a site, by what its agents report.
  *
- * <p>A planned switch never has two writable sites: the token is issued only after the primary has stopped, and its issuer writes again only
- * after the other site has recorded a refusal. It loses no commit: whoever is promoted has replayed the WAL up to the token.
+ * <p>A planned switch never has two writable sites: the token is issued only after the primary has stopped, and its
+ * issuer writes again only after the other site has recorded a refusal. It loses no commit: the promoted member has
+ * replayed the WAL up to the token.
  */
 public final class SiteProgress {
 
@@ -52,7 +53,9 @@ public final class SiteProgress {
         return state.siteSwitch().isPresent() || SitePair.isIn(state.settings());
     }
 
-    /** A journal that is older than its cluster takes the direction from the hosts, before it adopts anything else. */
+    /**
+     * A journal that is older than its cluster takes the site's role from the hosts, before it recovers anything else.
+     */
     public List<ClusterEvent> recordOfHosts() {
         var found = view.reports()
                 .map(SiteReport::own)
@@ -72,7 +75,7 @@ public final class SiteProgress {
         return events;
     }
 
-    /** What agents decide too. */
+    /** The steps that agents also decide without an orchestrator. */
     public List<ClusterEvent> urgent() {
         if (state.leader().isEmpty() || state.isStandby()) {
             return List.of();
@@ -92,7 +95,10 @@ public final class SiteProgress {
         return state.siteSwitch().map(this::next).orElseGet(this::laterGeneration);
     }
 
-    /** So that it takes no older token, and supersedes the other site if it is forced. */
+    /**
+     * A standby site records the other's later generation, so that it takes no older token, and supersedes that site if
+     * it is forced.
+     */
     private List<ClusterEvent> laterGeneration() {
         var own = view.record();
         return view
@@ -269,7 +275,10 @@ public final class SiteProgress {
                 .toList();
     }
 
-    /** In quorum mode a failover needs the synchronous set in etcd. A candidate that never got the key has written neither that nor a commit. */
+    /**
+     * In quorum mode a failover needs the synchronous set in etcd. A candidate that never got the leader key has
+     * written neither that nor a commit.
+     */
     private Optional<ClusterEvent> otherCandidate(SiteSwitch running) {
         var seen = context.seen();
         if (!state.isQuorum()

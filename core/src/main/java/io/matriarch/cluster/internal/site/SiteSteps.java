@@ -64,7 +64,7 @@ record SiteSteps(SiteView view) {
         return aborted(running, why + left(running));
     }
 
-    /** What stays of such a switch, to be appended to a reason. */
+    /** The side effects of such a switch, to be appended to a reason. */
     String left(SiteSwitch running) {
         return STAYS_WRITABLE
                 + (running.phase() == Phase.STOPPING ? ", but " + Endings.afterShutdown(view.leader()) : "");
@@ -198,7 +198,10 @@ record SiteSteps(SiteView view) {
                         .losing(new PossibleLoss(status.missingBytes(), Optional.empty())));
     }
 
-    /** In quorum mode: of the standbys that are {@code there}, or else all that could come, so that commits wait for the first. */
+    /**
+     * The synchronous set in quorum mode: the standbys in {@code there}, or else all that could join, so that commits
+     * wait for the first.
+     */
     Optional<StandbySet> synchronous(InstanceId primary, List<InstanceId> there) {
         var state = view.state();
         var all = state.instances().values().stream()

@@ -24,7 +24,7 @@ record FirstClone(DecisionContext context, MajorUpgrade upgrade, InstanceId fall
                 .map(fallback -> new FirstClone(context, upgrade, fallback));
     }
 
-    /** In an offline phase: only {@link #giveUp} takes a cluster offline whose clients the fallback has served. */
+    /** In an offline phase: only {@link #giveUp} takes a cluster offline after the fallback has served its clients. */
     static boolean wasGivenUp(MajorUpgrade upgrade) {
         return upgrade.plan().fallback().equals(Optional.of(upgrade.pooler()));
     }

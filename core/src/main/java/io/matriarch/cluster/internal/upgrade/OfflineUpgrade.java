@@ -67,7 +67,10 @@ final class OfflineUpgrade {
         this.context = context;
     }
 
-    /** No file has been touched and the standbys run: as after an aborted switchover, the failover policy finds the next primary. */
+    /**
+     * No file has been touched and the standbys run, so on a failure the failover policy finds the next primary, as
+     * after an aborted switchover.
+     */
     List<ClusterEvent> stopping() {
         if (state.change().isPresent()
                 || !state.isLedBy(primary)

@@ -49,7 +49,7 @@ final class UpgradeMove {
         return this;
     }
 
-    /** Agents refuse what was said before from then on. */
+    /** Agents then refuse the orders of earlier epochs. */
     UpgradeMove inNextEpoch(Observations seen) {
         epoch = seen.nextAfter(state.epoch());
         return this;

@@ -191,7 +191,7 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
                 .map(events -> Ending.through(id(), events, loses));
     }
 
-    /** What stays of an abort after the new version has started, to be appended to a reason. */
+    /** The side effects of an abort after the new version has started, to be appended to a reason. */
     private String left() {
         var phase = upgrade.phase();
         if (phase == UpgradePhase.CONFIRMING) {
