@@ -38,7 +38,7 @@ import java.util.function.Predicate;
 /** Decides each command of an operator. It is pure: it only returns events. */
 public final class ClusterDecider {
 
-    /** What features are given to ask for the answers of other features. */
+    /** These rules as an object, for a feature that needs the answer of another one. */
     public static final CommandDecider RULES = new CommandDecider() {
         @Override
         public Decision decide(DecisionContext context, ClusterCommand command) {

@@ -70,60 +70,58 @@ public final class ClusterReactions {
     /** Whether an agent decides. It does only failover, rejoin and the switchover from a full disk. */
     private final boolean byAgent;
 
-    private ClusterReactions(ClusterState state, Observations seen, Instant now, IdGenerator ids, boolean byAgent) {
+    private ClusterReactions(DecisionContext context, boolean byAgent) {
         this.byAgent = byAgent;
-        this.context = new DecisionContext(state, seen, now, ids);
-        this.state = state;
-        this.seen = seen;
-        this.now = now;
-        this.ids = ids;
+        this.context = context;
+        this.state = context.state();
+        this.seen = context.seen();
+        this.now = context.now();
+        this.ids = context.ids();
     }
 
     /** The next step. */
     public static Reaction react(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+        var context = new DecisionContext(state, seen, now, ids);
         return switch (state.lifecycle()) {
             case UNKNOWN, REMOVED -> Reaction.none();
             case LEAVING -> RemovalProgress.react(state, seen, now);
             case MANAGED ->
-                ofSite(state, seen, now, ids, SiteProgress::recordOfHosts)
+                ofSite(context, SiteProgress::recordOfHosts)
                         .or(() -> AdoptionProgress.react(state, seen, now))
-                        .orElseGet(() -> new ClusterReactions(state, seen, now, ids, false).ofOrchestrator());
+                        .orElseGet(() -> new ClusterReactions(context, false).ofOrchestrator());
         };
     }
 
     /** Jobs, a rotation and a rollout keep their deadlines while another operation or a lost primary holds up everything else. */
     private Reaction ofOrchestrator() {
         var reaction = MajorUpgradeProgress.react(context, ClusterDecider.RULES)
-                .or(() -> ofSite(state, seen, now, ids, SiteProgress::events))
+                .or(() -> ofSite(context, SiteProgress::events))
                 .orElseGet(this::besideSiteSwitch);
         if (!reaction.events().isEmpty()) {
             return reaction;
         }
-        var expired = RotationProgress.expired(state, seen, now).or(() -> RolloutOperation.expired(state, seen, now));
+        var expired = RotationProgress.expired(context).or(() -> RolloutOperation.expired(context));
         if (expired.isPresent()) {
             return new Reaction(List.of(expired.get()), reaction.needs());
         }
         return !ClusterCondition.isCalm(state)
-                ? new Reaction(IntegrityProgress.ofJobs(state, seen, now), reaction.needs())
+                ? new Reaction(IntegrityProgress.ofJobs(context), reaction.needs())
                 : reaction;
     }
 
     /** The next step of an agent that holds the decider key. */
     static Reaction failoverAndRejoin(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        return ofSite(state, seen, now, ids, SiteProgress::urgent)
-                .orElseGet(() -> new ClusterReactions(state, seen, now, ids, true).react());
+        var context = new DecisionContext(state, seen, now, ids);
+        return ofSite(context, SiteProgress::urgent)
+                .orElseGet(() -> new ClusterReactions(context, true).react());
     }
 
-    private static Optional<Reaction> ofSite(
-            ClusterState state,
-            Observations seen,
-            Instant now,
-            IdGenerator ids,
+    private static Optional<Reaction> ofSite(DecisionContext context,
             Function<SiteProgress, List<ClusterEvent>> step) {
-        return SiteProgress.concerns(state)
-                ? Optional.of(step.apply(new SiteProgress(new DecisionContext(state, seen, now, ids))))
+        return SiteProgress.concerns(context.state())
+                ? Optional.of(step.apply(new SiteProgress(context)))
                         .filter(events -> !events.isEmpty())
-                        .map(events -> new Reaction(FirstWrite.superseding(state, events, now), new TreeSet<>()))
+                        .map(events -> new Reaction(FirstWrite.superseding(context.state(), events, context.now()), new TreeSet<>()))
                 : Optional.empty();
     }
 
@@ -163,7 +161,7 @@ public final class ClusterReactions {
 
     private List<ClusterEvent> endedTasks() {
         var ended = TaskProgress.events(state, seen, now, task -> !byAgent || AgentReactions.supervises(task));
-        return ended.isEmpty() && !byAgent ? TaskProgress.expired(state, seen, now) : ended;
+        return ended.isEmpty() && !byAgent ? TaskProgress.expired(context) : ended;
     }
 
     /**
@@ -226,7 +224,7 @@ public final class ClusterReactions {
             events.addAll(byAgent ? List.of() : RebuildProgress.events(state, seen, now));
             events.addAll(endedTasks());
             events.addAll(byAgent ? List.of() : HealthProgress.events(state, seen, now));
-            events.addAll(byAgent ? List.of() : IntegrityProgress.events(state, seen, now));
+            events.addAll(byAgent ? List.of() : IntegrityProgress.events(context));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well) {
             events.addAll(MembershipProgress.events(state, seen, timings, now));
@@ -248,7 +246,7 @@ public final class ClusterReactions {
             events.addAll(ClosedPrimarySwitchover.events(context, ClusterDecider.RULES, leader));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
-            RotationProgress.event(state, leader, seen, now).ifPresent(events::add);
+            RotationProgress.event(context, leader).ifPresent(events::add);
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
             events.addAll(CatalogProgress.events(state, seen, now));

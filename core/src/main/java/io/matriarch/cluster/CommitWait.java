@@ -92,7 +92,7 @@ record CommitWait(DecisionContext context, Leadership leader) implements Operati
 
     @Override
     public Optional<Ending> force() {
-        // With pg_sync_strict an agent never gives up its last synchronous standby within its epoch.
+        // With pg_sync_strict an agent never drops its last synchronous standby within its epoch.
         var started = new FailoverDecision(context.state(), context.seen(), context.now())
                 .withoutStandbys(context.ids().next(), leader);
         return Optional.of(Ending.through(started.operation(), List.of(started), "no commit" + LostHosts.ONE_COPY))

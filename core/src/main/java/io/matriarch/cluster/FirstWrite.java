@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A failover is complete only when the new primary has acknowledged a write. It is the leader from its promotion on, because a standby may
- * have to be rewound to it before that write can be acknowledged.
+ * A failover is complete only when the new primary has acknowledged a write. The journal records it as primary from its
+ * promotion on, because a standby may have to be rewound to it before that write can be acknowledged.
  */
 final class FirstWrite {
 
@@ -40,7 +40,7 @@ final class FirstWrite {
                 : Optional.empty();
     }
 
-    /** {@code events}, after the end of an unfinished failover if they begin another change of leader. */
+    /** {@code events}, after the end of an unfinished failover if they begin another change of primary. */
     static List<ClusterEvent> superseding(ClusterState state, List<ClusterEvent> events, Instant now) {
         return state.leader()
                 .flatMap(Leadership::unfinished)

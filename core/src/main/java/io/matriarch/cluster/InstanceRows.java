@@ -209,7 +209,7 @@ final class InstanceRows {
         if (Streaming.isConfirmed(state, seen, instance.id()) || followsUpstream(state, instance.id(), node)) {
             return "streaming";
         }
-        // A running leader counts as ready, which it is only once the bootstrap is recorded.
+        // A running primary counts as ready, which it is only once the bootstrap is recorded.
         if (isToBeFirstLeader(state, instance)
                 && node.postgres()
                         .filter(server -> server.state() == PostgresReport.ServerState.RUNNING)

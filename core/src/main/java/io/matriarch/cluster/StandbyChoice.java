@@ -65,8 +65,8 @@ final class StandbyChoice {
     }
 
     /**
-     * A decider may start from a state that lacks the last choice. Its empty set would let the primary go on alone without a decision, so it
-     * takes over the set that etcd has before it first hears the primary.
+     * A decider may start from a state that lacks the last choice. Its empty set would let the primary go on alone
+     * without a decision, so it takes over the set that etcd has before the primary's first report.
      */
     static Optional<ClusterEvent> fromEtcd(ClusterState state, Leadership leader, Observations seen, Instant now) {
         if (!state.standbys().isEmpty()

@@ -38,12 +38,12 @@ final class TaskProgress {
     }
 
     /** The ends of tasks whose outcome is no longer waited for. Asked on every report, so it allocates little without a task. */
-    static List<ClusterEvent> expired(ClusterState state, Observations seen, Instant now) {
+    static List<ClusterEvent> expired(DecisionContext context) {
         var events = new ArrayList<ClusterEvent>();
-        for (var instance : state.instances().values()) {
+        for (var instance : context.state().instances().values()) {
             if (instance.task().isPresent()) {
                 var task = new TaskOperation(
-                        DecisionContext.preview(state, seen, now),
+                        context,
                         instance.id(),
                         instance.task().get());
                 task.expiry().or(task::afterDrain).ifPresent(events::add);

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Starts a new epoch without ranking candidates: for the instance that already holds the leader key, or for the current primary after an
- * aborted change of leader.
+ * Starts a new epoch without ranking candidates: for the instance that already holds the leader key, or for the current
+ * primary after an aborted change.
  */
 final class Confirmation {
 

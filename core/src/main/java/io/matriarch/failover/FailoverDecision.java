@@ -99,7 +99,10 @@ public final class FailoverDecision {
                 .losing(new PossibleLoss(best.lagBytes().orElse(0L), Optional.empty()));
     }
 
-    /** Quorum mode: an operator accepts that the leader continues in a new epoch, in which its commits wait for no standby. */
+    /**
+     * Quorum mode: an operator accepts that the primary continues in a new epoch, in which its commits wait for no
+     * standby.
+     */
     public FailoverStarted withoutStandbys(OperationId operation, Leadership leader) {
         var choice = new Assessment.Promote(
                 leader.instance(),
@@ -111,7 +114,7 @@ public final class FailoverDecision {
         return started(newEpoch(operation), choice, Optional.empty()).losing(new PossibleLoss(0, Optional.of(0L)));
     }
 
-    /** An operator accepts that the leader continues with its WAL up to {@code readable}. */
+    /** An operator accepts that the primary continues with its WAL up to {@code readable}. */
     public FailoverStarted forcedOnDamagedLeader(
             OperationId operation, Leadership leader, Lsn readable, List<Evidence> evidence) {
         var choice = new Assessment.Promote(

@@ -42,7 +42,7 @@ public final class RecordedInputs {
                         .toList();
     }
 
-    /** The inputs of a decision in a cluster that has a leader. */
+    /** The inputs of a decision in a cluster that has a primary. */
     public static DecisionInputs of(ClusterState state, Observations seen, Optional<DecisionInputs.Request> request) {
         var leader = PrimaryTimeline.applyTo(state.leader().orElseThrow(), state, seen);
         return new DecisionInputs(

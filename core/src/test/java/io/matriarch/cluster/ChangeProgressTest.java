@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When anybody may be told of a failover that a recovered orchestrator has found in its journal. */
+/** When agents may be told of a failover that an orchestrator has recovered from its journal. */
 class ChangeProgressTest {
 
     private static final Instant RECOVERED = Instant.parse("2026-01-01T00:01:00Z");
@@ -31,7 +31,7 @@ class ChangeProgressTest {
             .react();
     private Observations seen = Observations.none(RECOVERED);
 
-    /** Who was chosen is 2; 3 could lead as well. */
+    /** The candidate is 2; 3 is promotable too. */
     @BeforeEach
     void theOtherCandidateIsHeard() {
         heard(3, scene.unawareStandbyAt(3, "0/3000500"));

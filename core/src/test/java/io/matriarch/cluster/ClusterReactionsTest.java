@@ -494,7 +494,7 @@ class ClusterReactionsTest {
                 .containsExactly(LeaderSuspected.class, FailoverDeferred.class);
     }
 
-    /** Whoever began it may have gone by a clock that was slow. */
+    /** The orchestrator that began it may have had a slow clock. */
     @Test
     void givesARestartThatAnotherOrchestratorBeganItsTime() {
         var scene = aCluster();
@@ -549,7 +549,7 @@ class ClusterReactionsTest {
         assertThat(scene.recorded()).last().isInstanceOf(FailoverRefused.class);
     }
 
-    /** A leader that was suspected and accepts writes again. */
+    /** A primary that was suspected and accepts writes again. */
     private static Scene backAfterAWhile() {
         return aCluster()
                 .hostVanishes(1)
@@ -638,7 +638,7 @@ class ClusterReactionsTest {
                 .after(A_MOMENT);
     }
 
-    /** The old leader has written its checkpoint. */
+    /** The old primary has written its checkpoint. */
     private static Scene handingOver() {
         var scene = toldToSwitchOver();
         return scene.workEnded(1, operation(scene), Optional.empty()).react();

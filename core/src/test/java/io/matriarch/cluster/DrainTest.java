@@ -139,7 +139,7 @@ class DrainTest {
         assertThat(last()).isInstanceOf(SwitchoverPrepared.class);
     }
 
-    /** The agent reports used-up inodes as a full volume, beside disks that have room. */
+    /** The agent reports used-up inodes as a full volume, beside disks that have space. */
     @Test
     void aSwitchoverFromAVolumeWithoutInodesWritesNoCheckpoint() {
         scene.commanded(SWITCHOVER).withWalDisk(1, 50L << 30, Optional.empty()).withVolume(1, 0);

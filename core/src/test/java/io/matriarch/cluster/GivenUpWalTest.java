@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which WAL each decision gives up. */
+/** Which WAL each decision discards. */
 final class GivenUpWalTest {
 
     private static final Instant AT = Instant.parse("2026-01-02T00:00:00Z");

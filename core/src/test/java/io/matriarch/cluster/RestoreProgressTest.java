@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** From the order to restore to the leader that leads with other data. */
+/** From the restore command to the promotion of the restored data. */
 class RestoreProgressTest {
 
     private static final Restoration BEFORE = Restoration.to(new RecoveryTarget.RestorePoint("before"));

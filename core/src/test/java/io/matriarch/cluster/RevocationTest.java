@@ -41,7 +41,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Durability mode quorum: how leadership is taken from a leader that may still live. */
+/** Quorum mode: how a primary that may still run is replaced. */
 class RevocationTest {
 
     private static final StandbySet BOTH = StandbySet.of(List.of(instance(2), instance(3)));
@@ -436,7 +436,7 @@ class RevocationTest {
                 .containsExactly(LeaderSuspected.class, RevocationStarted.class);
     }
 
-    /** It was stopped by a revocation that came to nothing: nobody else would ever let it go on. */
+    /** It was stopped by an aborted failover, and only a new epoch lets it start again. */
     @Test
     void aStoppedLeaderLeadsAgainAfterARevocationInVainAndAnotherIsBegunOnlyWhenThatFails() {
         var scene = aQuorumCluster().postgresCrashes(1, "0/3000500").react();
@@ -487,7 +487,7 @@ class RevocationTest {
                         again -> assertThat(again.candidate()).isEqualTo(instance(1)));
     }
 
-    /** It had taken the key and was lost before it was promoted: it came back as the standby that it still was, and pledged. */
+    /** It had acquired the leader key and was lost before its promotion. It came back as a standby, and detached. */
     @Test
     void aLeaderThatIsCutOffAsAStandbyLeadsAgainWhereNobodyElseCan() {
         var scene = aQuorumCluster().postgresCrashes(1, "0/3000500").react();
@@ -524,7 +524,7 @@ class RevocationTest {
         });
     }
 
-    /** Neither do the standbys pledge nor does the old leader lead, for long. */
+    /** For a long time the standbys do not detach, and the old primary does not serve. */
     private static void nothingComesOfIt(Scene scene) {
         scene.after(Duration.ofMinutes(1))
                 .cutOffStandbyAt(2, "0/3000500")
@@ -655,7 +655,7 @@ class RevocationTest {
         var scene = unheard().cutOffStandbyAt(2, "0/3000500").hostVanishes(3).leaseRunsOut();
         assertThat(scene.decide(new ClusterCommand.Failover(Optional.empty(), false)))
                 .isInstanceOf(Decision.Refused.class);
-        // Who cannot be asked may stream from it and keep it writable: not even force makes two leaders.
+        // An unreachable standby may stream from it and keep it writable, so not even force promotes another.
         assertThat(scene.decide(new ClusterCommand.Failover(Optional.empty(), true)))
                 .isInstanceOfSatisfying(
                         Decision.Refused.class,
@@ -755,7 +755,7 @@ class RevocationTest {
         assertThat(scene.state().standbys()).isEqualTo(BOTH);
     }
 
-    /** The orchestrator has not heard the leader for longer than it may be silent. */
+    /** The primary's agent has not reported within its timeout. */
     private static Scene unheard() {
         return aQuorumCluster().hostVanishes(1).after(Duration.ofSeconds(2));
     }

@@ -97,7 +97,7 @@ class StandbyClusterTest {
         assertThat(leads(scene, 2).upstream()).contains(OUTSIDE);
     }
 
-    /** Its agent goes on reporting, so its last report is not when it was last well. */
+    /** Its agent goes on reporting, so its last report is not when it was last healthy. */
     @Test
     void itsLeaderWasLastWellWhenItLastRan() {
         var scene = aStandbyClusterOf(OUTSIDE);
@@ -174,14 +174,14 @@ class StandbyClusterTest {
 
         scene.attached(1).standbyLeaderAt(1, "0/3000000").react();
         assertThat(scene.recorded().getLast()).isInstanceOf(PromotionStarted.class);
-        // What was decided stays so, whoever carries it out in the end.
+        // The decision holds, whichever member is promoted in the end.
         var begun = (PromotionStarted) scene.recorded().getLast();
         scene.happened(new FailoverAbandoned(
                 begun.operation(), begun.epoch(), begun.leader(), "it did not lead in time", scene.now()));
         assertThat(scene.state().isStandby()).isFalse();
     }
 
-    /** It runs and is heard, and does not reach etcd: clients have waited for its promotion long enough. */
+    /** It runs and reports, but cannot reach etcd. Clients have waited long enough for its promotion. */
     @Test
     void anotherIsPromotedAtOnceWhenTheLeaderCouldNotBe() {
         var scene = aStandbyClusterOf(OUTSIDE).commanded(declaredWithoutUpstream());

@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -59,9 +60,9 @@ final class SynchronousStandbyRemovalTest {
 
     @Test
     void failsAfterAMinute() {
-        assertThat(TaskProgress.expired(scene.state(), scene.seen(), scene.now().plusSeconds(59)))
+        assertThat(TaskProgress.expired(DecisionContext.preview(scene.state(), scene.seen(), scene.now().plusSeconds(59))))
                 .isEmpty();
-        assertThat(TaskProgress.expired(scene.state(), scene.seen(), scene.now().plusSeconds(61)))
+        assertThat(TaskProgress.expired(DecisionContext.preview(scene.state(), scene.seen(), scene.now().plusSeconds(61))))
                 .singleElement()
                 .isInstanceOf(InstanceTaskFailed.class);
     }

@@ -117,7 +117,7 @@ class TagsTest {
                         chosen -> assertThat(chosen.standbys().standbys()).containsExactly(instance(2)));
         assertThat(scene.decide(new ClusterCommand.Switchover(Optional.of(instance(3)))))
                 .isInstanceOf(Decision.Refused.class);
-        // Nor when nobody else is left to acknowledge to the next leader.
+        // Nor when no other standby is left to acknowledge the commits of the next primary.
         assertThat(scene.state().standbysUnder(instance(2)).standbys()).containsExactly(instance(1));
     }
 

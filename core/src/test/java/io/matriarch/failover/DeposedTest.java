@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class DeposedTest {
 
-    /** The host of the first fell silent, and the second leads. */
+    /** The host of the first became unreachable, and the second is primary. */
     private static Scene replacedUnseen() {
         return replacedUnseen(aCluster());
     }

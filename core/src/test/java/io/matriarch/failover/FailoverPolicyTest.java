@@ -222,7 +222,7 @@ class FailoverPolicyTest {
         assertThat(scene.assessed()).isInstanceOf(Assessment.Promote.class);
     }
 
-    /** The third standby has not begun to follow the second, which led for a moment. */
+    /** The third standby has not begun to follow the second, which was primary for a moment. */
     private static Scene aNewLeaderIsLostAt(String lsn) {
         return aCluster()
                 .hostVanishes(1)

@@ -141,7 +141,7 @@ class PledgedStandbysTest {
         assertThat(best(BOTH_NEEDED)).as("the other lacks something").contains(instance(2));
     }
 
-    /** It led once and has WAL that nobody acknowledged; no set in force has it. */
+    /** It was primary once and has unacknowledged WAL. It is in no synchronous set. */
     @Test
     void whoIsAheadAndOfNoSetHoldsNobodyUp() {
         scene.happened(new InstanceAdded(
@@ -216,7 +216,7 @@ class PledgedStandbysTest {
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
     }
 
-    /** A candidate took the key after it was given up, and has acknowledged by its own record. */
+    /** A candidate acquired the key after its failover was aborted, and has acknowledged commits under its own set. */
     @Test
     void howTheOldLeaderEndedSaysNothingOfWhatALaterOneAcknowledged() {
         scene.pledgedLeaderAt(1, "0/3000500")

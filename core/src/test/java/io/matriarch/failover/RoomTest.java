@@ -29,7 +29,7 @@ class RoomTest {
     private static final StandbyRecord RECORD =
             StandbyRecord.settled(new Epoch(1), StandbySet.of(List.of(instance(2), instance(3))));
 
-    /** Its standbys are well, and have so much room. */
+    /** Its standbys are healthy, and have that much free space. */
     private static Scene full(Scene scene, long second, long third) {
         return scene.primaryAt(1, "0/3000500")
                 .withWalDisk(1, 0, FULL)
@@ -52,7 +52,7 @@ class RoomTest {
         full(scene.after(Duration.ofSeconds(2)), 50 * GIB, 50 * GIB).react();
         assertThat(scene.recorded()).hasAtLeastOneElementOfType(FailoverStarted.class);
 
-        // That it still says it leads is no reason to leave it.
+        // It is replaced although it still reports as primary.
         full(scene.after(Duration.ofMillis(100)), 50 * GIB, 50 * GIB).react();
         assertThat(scene.recorded()).noneMatch(FailoverAbandoned.class::isInstance);
     }

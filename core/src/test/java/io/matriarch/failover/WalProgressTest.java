@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class WalProgressTest {
     private static final String END = "0/3000000";
 
-    /** A decider has just begun, and has heard the primary and one of two standbys. */
+    /** A decider has just started, and has reports of the primary and one of two standbys. */
     private static Scene takeoverAfter(int unhealthySeconds) {
         var scene = aQuorumCluster().after(Duration.ofHours(1));
         return scene.happened(

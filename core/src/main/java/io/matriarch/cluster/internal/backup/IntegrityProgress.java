@@ -2,13 +2,11 @@ package io.matriarch.cluster.internal.backup;
 
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.job.JobOperation;
-import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.PageDamageChanged;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,10 +15,12 @@ public final class IntegrityProgress {
 
     private IntegrityProgress() {}
 
-    public static List<ClusterEvent> events(ClusterState state, Observations seen, Instant now) {
+    public static List<ClusterEvent> events(DecisionContext context) {
+        var state = context.state();
+        var now = context.now();
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
-            var node = seen.node(instance.id());
+            var node = context.seen().node(instance.id());
             if (node.word().isEmpty()) {
                 continue;
             }
@@ -35,12 +35,12 @@ public final class IntegrityProgress {
                         .forEach(gap -> events.add(new ArchiveGapFound(instance.id(), gap, now)));
             }
         }
-        events.addAll(ofJobs(state, seen, now));
+        events.addAll(ofJobs(context));
         return events;
     }
 
-    public static List<ClusterEvent> ofJobs(ClusterState state, Observations seen, Instant now) {
-        return JobOperation.in(DecisionContext.preview(state, seen, now))
+    public static List<ClusterEvent> ofJobs(DecisionContext context) {
+        return JobOperation.in(context)
                 .flatMap(job -> job.event().stream())
                 .toList();
     }

@@ -69,7 +69,7 @@ public final class Endings {
         return new InstanceTaskFailed(task.operation(), instance, why + left(instance, task.kind(), true), now);
     }
 
-    /** The event that ends a change of leader early; a bootstrap has none. */
+    /** The event that aborts a change of primary; a bootstrap has none. */
     public static Optional<ClusterEvent> abandoned(LeadershipChange change, String why, Instant now) {
         return switch (change) {
             case LeadershipChange.Failover c ->

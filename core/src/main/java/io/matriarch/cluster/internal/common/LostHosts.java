@@ -135,7 +135,7 @@ public final class LostHosts {
         });
     }
 
-    /** A server that an aborted leader change has left stopped is started by the next one only. */
+    /** A server that an aborted change of primary has left stopped is started only by the next one. */
     private static CandidateVerdict admittingStopped(DecisionContext context, CandidateVerdict verdict) {
         var state = context.state();
         var id = verdict.instance();

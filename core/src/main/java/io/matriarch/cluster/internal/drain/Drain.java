@@ -222,8 +222,9 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     }
 
     /**
-     * On a disk with nothing left a checkpoint can crash the server, and on a stalled one it does not end. One that is only almost full needs the
-     * checkpoint: a crash recovery would write the tables again that were dropped to make room.
+     * On a disk with nothing left a checkpoint can crash the server, and on a stalled one it does not end. One that is
+     * only almost full needs the checkpoint: a crash recovery would write the tables again that were dropped to free
+     * space.
      */
     public boolean cannotCheckpoint() {
         return diskFault()

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** What a {@link HostRequest} leads to. */
+/** Decides a {@link HostRequest}. */
 public record HostDecider(DecisionContext context, CommandDecider decider, InstanceId instance) {
 
     /** Settings that describe the old machine, or name its member. */

@@ -116,7 +116,7 @@ public final class JournalGap {
         return highest;
     }
 
-    /** Who acquired the last epoch in etcd, whether or not it still holds the leader key. */
+    /** The member that acquired the last epoch in etcd, whether or not it still holds the leader key. */
     public static Optional<String> lastHolder(Observations seen) {
         return switch (seen.key()) {
             case LeaderKey.Held held -> Optional.of(held.holder());

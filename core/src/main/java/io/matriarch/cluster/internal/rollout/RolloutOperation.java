@@ -6,14 +6,11 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.common.MemberNames;
-import io.matriarch.failover.Observations;
 import io.matriarch.protocol.access.ApiRole;
-import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Rollout;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.RestartScope;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -26,10 +23,12 @@ public record RolloutOperation(DecisionContext context, Rollout rollout) impleme
     }
 
     /** Aborts a rollout at its deadline while the primary is suspected. {@link RolloutProgress} is not asked then. */
-    public static Optional<ClusterEvent> expired(ClusterState state, Observations seen, Instant now) {
+    public static Optional<ClusterEvent> expired(DecisionContext context) {
+        var state = context.state();
+        var now = context.now();
         return state.rollout()
                 .filter(_ -> state.suspicion().isPresent() && state.change().isEmpty())
-                .filter(rollout -> new RolloutOperation(DecisionContext.preview(state, seen, now), rollout).isDue(now))
+                .filter(rollout -> new RolloutOperation(context, rollout).isDue(now))
                 .map(rollout -> rollout.abandoned(
                         "the primary is unhealthy (timed out after %d minutes)"
                                 .formatted(RolloutProgress.PATIENCE.toMinutes()),

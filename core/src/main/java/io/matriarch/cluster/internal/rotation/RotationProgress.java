@@ -106,20 +106,21 @@ public final class RotationProgress {
     }
 
     /** To be asked only while the primary is healthy. */
-    public static Optional<ClusterEvent> event(ClusterState state, Leadership leader, Observations seen, Instant now) {
-        return RotationOperation.in(DecisionContext.preview(state, seen, now))
+    public static Optional<ClusterEvent> event(DecisionContext context, Leadership leader) {
+        return RotationOperation.in(context)
                 .findFirst()
-                .flatMap(rotation -> new RotationProgress(state, seen, rotation.step())
-                        .next(leader.instance(), rotation.isDue(now), now));
+                .flatMap(rotation -> new RotationProgress(context.state(), context.seen(), rotation.step())
+                        .next(leader.instance(), rotation.isDue(context.now()), context.now()));
     }
 
     /** Aborts a rotation that {@link #event} has not ended by its deadline, because the primary is unhealthy or has not confirmed. A change of primary has its own deadline, and restarts this one when it completes. */
-    public static Optional<ClusterEvent> expired(ClusterState state, Observations seen, Instant now) {
+    public static Optional<ClusterEvent> expired(DecisionContext context) {
+        var state = context.state();
         return state.rotation().flatMap(PasswordRotation::running).isEmpty()
                         || state.change().isPresent()
                 ? Optional.empty()
-                : RotationOperation.in(DecisionContext.preview(state, seen, now))
-                        .filter(rotation -> rotation.isDue(now))
+                : RotationOperation.in(context)
+                        .filter(rotation -> rotation.isDue(context.now()))
                         .findFirst()
                         .map(rotation -> rotation.abandoned("the primary is unhealthy or has not confirmed within %d s"
                                 .formatted(TIMEOUT.toSeconds())));

@@ -274,7 +274,7 @@ public final class MajorUpgradeProgress {
                 .isPresent();
     }
 
-    /** Empty while the leader is busy, and without a repository. */
+    /** Empty while the primary is busy, and without a repository. */
     static Optional<ClusterEvent> fullBackup(ClusterState state, IdGenerator ids, Instant now) {
         return state.leader()
                 .flatMap(leader -> state.instance(leader.instance()))
@@ -409,7 +409,7 @@ public final class MajorUpgradeProgress {
                 : Optional.empty();
     }
 
-    /** A member gives up its data directory only while there is a primary to clone. */
+    /** A member discards its data directory only while there is a primary to clone. */
     private Optional<ClusterEvent> replacing(InstanceId id, UpgradeStep step, String why) {
         return context.primaryServes()
                 ? Optional.of(move(upgrade.phase()).order(List.of(id), step).at(now, why))

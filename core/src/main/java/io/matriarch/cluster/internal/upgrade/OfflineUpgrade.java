@@ -271,7 +271,9 @@ final class OfflineUpgrade {
                 : List.of();
     }
 
-    /** Releases the instances that are {@code ready}, once the leader accepts writes or is left to the failover policy. */
+    /**
+     * Releases the instances that are {@code ready}, once the primary accepts writes or is left to the failover policy.
+     */
     private Optional<UpgradeMove> whenStarted(UpgradePhase next, int version, Predicate<InstanceId> ready) {
         var timeline = startedOn();
         if (timeline.isEmpty() && !isGone(leader().instance()) && !hasLasted(LostHosts.UPGRADE_START_TIMEOUT)) {

@@ -151,7 +151,7 @@ public final class UpgradeRollback {
         return isFenced && isFallbackReady() ? offline.restart(promotion(), fallback()) : List.of();
     }
 
-    /** Whether the candidate of a leader change had acquired the leader key when the rollback began. */
+    /** Whether the candidate of a change of primary had acquired the leader key when the rollback began. */
     private boolean hasSupersededPromotion() {
         return state.leader().orElseThrow().epoch().isBefore(seen.recordedEpoch());
     }

@@ -5,6 +5,7 @@ import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.protocol.agent.ContentsReport;
 import io.matriarch.protocol.agent.ContentsReport.Shortfall;
 import io.matriarch.protocol.agent.ParameterReport;
@@ -101,12 +102,12 @@ class RotationProgressTest {
     void itDoesNotExpireDuringASwitchover() {
         var scene = aCluster().commanded(ROTATE);
         var deadline = scene.now().plus(RotationProgress.TIMEOUT);
-        assertThat(RotationProgress.expired(scene.state(), scene.seen(), deadline))
+        assertThat(RotationProgress.expired(DecisionContext.preview(scene.state(), scene.seen(), deadline)))
                 .isPresent();
 
         scene.commanded(new ClusterCommand.Switchover(Optional.empty()));
 
-        assertThat(RotationProgress.expired(scene.state(), scene.seen(), deadline))
+        assertThat(RotationProgress.expired(DecisionContext.preview(scene.state(), scene.seen(), deadline)))
                 .isEmpty();
     }
 
