@@ -1,6 +1,6 @@
 package io.matriarch.lease;
 
-import io.matriarch.lease.LeaderSnapshot.Stored;
+import io.matriarch.lease.EtcdTransaction.Stored;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package io.matriarch.lease;
 
 import io.matriarch.lease.EtcdTransaction.Condition;
 import io.matriarch.lease.EtcdTransaction.Operation;
-import io.matriarch.lease.LeaderSnapshot.Stored;
+import io.matriarch.lease.EtcdTransaction.Stored;
 import io.matriarch.protocol.agent.AgentOrders;
 import io.matriarch.protocol.agent.LoggedDecision;
 import io.matriarch.protocol.agent.MemberReport;

@@ -1,6 +1,6 @@
 package io.matriarch.lease;
 
-import io.matriarch.lease.LeaderSnapshot.Stored;
+import io.matriarch.lease.EtcdTransaction.Stored;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentOrders;
 import io.matriarch.protocol.agent.MemberReport;

@@ -115,7 +115,7 @@ public final class EtcdAddressKey implements AddressKey {
             var written = event.getKv();
             var there = event.getType() == Event.EventType.PUT
                     ? Optional.of(EtcdWire.stored(written))
-                    : Optional.<LeaderSnapshot.Stored>empty();
+                    : Optional.<EtcdTransaction.Stored>empty();
             see(new AddressSight(there, written.getModRevision(), now));
         }
     }

@@ -19,6 +19,9 @@ public interface EtcdCaller {
 
     /** A stream of changes. */
     interface Watch extends AutoCloseable {
+        /** A stream with this many unanswered progress requests counts as dead. */
+        int MOST_UNANSWERED = 2;
+
         /** Opens the stream if there is none or it has failed. To be called after each poll that etcd has answered. */
         void keepOpen();
 

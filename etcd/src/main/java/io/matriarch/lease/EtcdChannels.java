@@ -99,7 +99,7 @@ final class EtcdChannels implements AutoCloseable {
             var replaced = current;
             current = members;
             prepared.set(null);
-            var unused = loop.schedule(replaced::close, DRAIN.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(replaced::close, DRAIN.toMillis(), TimeUnit.MILLISECONDS);
         };
     }
 
@@ -207,6 +207,6 @@ final class EtcdChannels implements AutoCloseable {
     public void close() {
         current.close();
         Optional.ofNullable(prepared.get()).ifPresent(Members::close);
-        var unused = loop.shutdownGracefully(100, 1_000, TimeUnit.MILLISECONDS);
+        var _ = loop.shutdownGracefully(100, 1_000, TimeUnit.MILLISECONDS);
     }
 }

@@ -77,7 +77,7 @@ public final class EtcdLock implements AutoCloseable {
                 return new Outcome.Denied("held by " + stored.get().value());
             }
             condition = new Condition.Unchanged(
-                    hold.key(), stored.map(LeaderSnapshot.Stored::modRevision).orElse(0L));
+                    hold.key(), stored.map(EtcdTransaction.Stored::modRevision).orElse(0L));
         }
     }
 

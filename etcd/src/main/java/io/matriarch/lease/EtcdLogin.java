@@ -78,7 +78,7 @@ final class EtcdLogin {
     }
 
     private synchronized void forget(CompletableFuture<String> login) {
-        if (login == token) {
+        if (login.equals(token)) {
             token = null;
         }
     }

@@ -1,6 +1,5 @@
 package io.matriarch.lease;
 
-import io.matriarch.lease.LeaderSnapshot.Stored;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,6 +17,14 @@ public record EtcdTransaction(List<Condition> when, List<Operation> then, List<O
         then = List.copyOf(then);
         otherwise = List.copyOf(otherwise);
     }
+
+    /**
+     * A key's content.
+     *
+     * @param modRevision the store's revision at which it was last written
+     * @param leaseId 0 if it is bound to no lease
+     */
+    public record Stored(String value, long modRevision, long leaseId) {}
 
     /** Something about a key. */
     public sealed interface Condition {

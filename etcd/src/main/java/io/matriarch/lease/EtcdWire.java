@@ -13,7 +13,7 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.matriarch.lease.EtcdTransaction.Condition;
 import io.matriarch.lease.EtcdTransaction.Operation;
-import io.matriarch.lease.LeaderSnapshot.Stored;
+import io.matriarch.lease.EtcdTransaction.Stored;
 import java.util.Optional;
 
 /** Transactions as etcd speaks them. */

@@ -9,6 +9,8 @@ import java.util.function.Consumer;
 
 /** {@link EtcdCaller} on a real etcd: each call runs on a virtual thread of its own. */
 final class GrpcEtcdCaller implements EtcdCaller {
+    private static final Duration STREAM_CHECK_INTERVAL = Duration.ofSeconds(1);
+
 
     private final EtcdChannels channels;
     private final Ticker ticker;
@@ -59,7 +61,7 @@ final class GrpcEtcdCaller implements EtcdCaller {
             @Override
             public void keepOpen() {
                 var now = ticker.nanos();
-                if (stream.isPresent() && now - questionedNanos < WatchRule.POLL.toNanos()) {
+                if (stream.isPresent() && now - questionedNanos < STREAM_CHECK_INTERVAL.toNanos()) {
                     return;
                 }
                 questionedNanos = now;

@@ -27,7 +27,7 @@ final class KeepAliveStream implements ClientResponseObserver<LeaseKeepAliveRequ
 
     static KeepAliveStream open(Channel channel) {
         var stream = new KeepAliveStream();
-        var unused = LeaseGrpc.newStub(channel).leaseKeepAlive(stream);
+        var _ = LeaseGrpc.newStub(channel).leaseKeepAlive(stream);
         return stream;
     }
 

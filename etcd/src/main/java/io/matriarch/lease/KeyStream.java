@@ -53,7 +53,7 @@ final class KeyStream implements ClientResponseObserver<WatchRequest, WatchRespo
 
     /** Asks etcd whether it is still there; false when it has not answered the last questions. To be called now and then. */
     boolean question() {
-        if (requests == null || unanswered.getAndIncrement() >= WatchRule.MOST_UNANSWERED) {
+        if (requests == null || unanswered.getAndIncrement() >= EtcdCaller.Watch.MOST_UNANSWERED) {
             return false;
         }
         requests.onNext(WatchRequest.newBuilder()

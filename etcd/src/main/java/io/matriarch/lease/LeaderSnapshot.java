@@ -1,5 +1,6 @@
 package io.matriarch.lease;
 
+import io.matriarch.lease.EtcdTransaction.Stored;
 import io.matriarch.lease.internal.Residence;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
@@ -23,14 +24,6 @@ public record LeaderSnapshot(
 
     private static final KeyReader<EpochRecord> EPOCHS = new KeyReader<>(EpochRecord::parse);
     private static final KeyReader<StandbyRecord> STANDBYS = new KeyReader<>(StandbyKey::parse);
-
-    /**
-     * A key's content.
-     *
-     * @param modRevision the store's revision at which it was last written
-     * @param leaseId 0 when it is bound to none
-     */
-    public record Stored(String value, long modRevision, long leaseId) {}
 
     /** The primary that has recorded that its standbys may lag by more than {@code pg_rpo}. */
     Optional<String> primaryAhead() {

@@ -2,7 +2,7 @@ package io.matriarch.lease;
 
 import io.matriarch.lease.EtcdTransaction.Condition;
 import io.matriarch.lease.EtcdTransaction.Operation;
-import io.matriarch.lease.LeaderSnapshot.Stored;
+import io.matriarch.lease.EtcdTransaction.Stored;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.member.MemberNames;

@@ -287,7 +287,7 @@ public final class LeaseProtocol {
                         }));
     }
 
-    private static SortedMap<String, String> byName(List<String> names, List<Optional<LeaderSnapshot.Stored>> read) {
+    private static SortedMap<String, String> byName(List<String> names, List<Optional<EtcdTransaction.Stored>> read) {
         var values = new TreeMap<String, String>();
         for (var i = 0; i < names.size(); i++) {
             var name = names.get(i);

@@ -1,5 +1,6 @@
 package io.matriarch.lease;
 
+import java.util.TreeSet;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -71,6 +72,6 @@ public final class StandbyKey {
         var standbys = names.isEmpty()
                 ? List.<InstanceId>of()
                 : Arrays.stream(names.split(",", -1)).map(InstanceId::parse).toList();
-        return new StandbySet(node.path("acknowledgements").asInt(-1), new java.util.TreeSet<>(standbys));
+        return new StandbySet(node.path("acknowledgements").asInt(-1), new TreeSet<>(standbys));
     }
 }

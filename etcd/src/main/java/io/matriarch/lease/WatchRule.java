@@ -19,9 +19,6 @@ public final class WatchRule {
     /** From when on silence is told. */
     public static final Duration SILENCE = Duration.ofSeconds(2);
 
-    /** With more questions than these open a stream of changes counts as dead. */
-    public static final int MOST_UNANSWERED = 2;
-
     private WatchRule() {}
 
     /**

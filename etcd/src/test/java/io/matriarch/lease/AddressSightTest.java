@@ -2,7 +2,7 @@ package io.matriarch.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.lease.LeaderSnapshot.Stored;
+import io.matriarch.lease.EtcdTransaction.Stored;
 import io.matriarch.protocol.id.Epoch;
 import java.time.Duration;
 import java.util.Optional;

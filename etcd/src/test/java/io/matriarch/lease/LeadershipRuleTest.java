@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.lease.LeaderLease.Acquisition;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.lease.LeaderLease.Renewal;
-import io.matriarch.lease.LeaderSnapshot.Stored;
+import io.matriarch.lease.EtcdTransaction.Stored;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.LeadershipRule.Verdict;
 import io.matriarch.protocol.id.Epoch;

@@ -7,7 +7,7 @@ import io.matriarch.lease.LeaderLease.Claim;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.lease.LeaderLease.Recording;
 import io.matriarch.lease.LeaderLease.Renewal;
-import io.matriarch.lease.LeaderSnapshot.Stored;
+import io.matriarch.lease.EtcdTransaction.Stored;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;

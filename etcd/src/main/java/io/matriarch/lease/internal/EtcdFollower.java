@@ -84,7 +84,7 @@ public final class EtcdFollower implements AutoCloseable {
         try {
             if (inUse != null && inUse.equals(owner.declared())) {
                 // Nothing is urgent, and a starting agent has to renew its lease first.
-                var unused = wakeups.tryAcquire(START_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+                var _ = wakeups.tryAcquire(START_DELAY.toMillis(), TimeUnit.MILLISECONDS);
             }
             while (!closed) {
                 converge();

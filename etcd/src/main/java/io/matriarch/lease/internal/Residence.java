@@ -1,5 +1,6 @@
 package io.matriarch.lease.internal;
 
+import io.matriarch.lease.EtcdTransaction;
 import io.matriarch.lease.LeaderSnapshot;
 import java.util.Optional;
 
@@ -44,7 +45,7 @@ public sealed interface Residence {
     }
 
     /** Why an answer with this epoch key counts as no answer. */
-    static Optional<String> whyElsewhere(LeaderSnapshot.Stored epochKey) {
+    static Optional<String> whyElsewhere(EtcdTransaction.Stored epochKey) {
         return switch (parse(epochKey.value())) {
             case Absent _, Active _ -> Optional.empty();
             case Invited _ -> Optional.of("the cluster has not moved to this etcd yet");

@@ -42,7 +42,7 @@ public sealed interface FromAgent {
     record Upgrade(UpgradeMessage message) implements FromAgent {}
 
     /** A message was not understood or work was refused, and why. */
-    record Rejected(java.util.Optional<OperationId> operation, String reason) implements FromAgent {}
+    record Rejected(Optional<OperationId> operation, String reason) implements FromAgent {}
 
     /**
      * A client of the REST port asks for something; answered by {@link ToAgent.Replied}. Sent only with a {@link PatroniApi}, which

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.cluster;
 
+import io.matriarch.protocol.Withers;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -61,6 +62,7 @@ import java.util.stream.Stream;
  * @param consumers those that were found to be ahead, or perhaps ahead, on the last timeline that had any
  * @param incarnations for each name that was ever removed, the incarnation of its present or next member; any other has 0
  */
+@Withers
 public record ClusterState(
         ClusterName name,
         Lifecycle lifecycle,
@@ -92,7 +94,8 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<EtcdMove> etcdMove,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Termination>> terminations,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ConsumerFinding>> consumers,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<InstanceId, Long>> incarnations) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<InstanceId, Long>> incarnations)
+        implements ClusterStateBuilder.With {
 
     /** One whose decisions have given up no WAL, and that has no generation of the catalog. */
     public ClusterState(
@@ -537,6 +540,23 @@ public record ClusterState(
     /** Whether {@code id} leads by the last completed change. */
     public boolean isLedBy(InstanceId id) {
         return leader.filter(leadership -> leadership.instance().equals(id)).isPresent();
+    }
+
+    /** Whether a major upgrade has taken the cluster offline. */
+    @JsonIgnore
+    public boolean isOfflineForUpgrade() {
+        return majorUpgrade.isPresent() && majorUpgrade.get().phase().isOffline();
+    }
+
+    /** Whether a switch of sites stops the primary. Only that operation may then decide which server is primary. */
+    @JsonIgnore
+    public boolean isOfflineForSiteSwitch() {
+        return siteSwitch.isPresent() && siteSwitch.get().phase() == SiteSwitch.Phase.STOPPING;
+    }
+
+    /** The switch of sites in progress, if it is in that phase. */
+    public Optional<SiteSwitch> siteSwitchIn(SiteSwitch.Phase phase) {
+        return siteSwitch.filter(running -> running.phase() == phase);
     }
 
     /** Starts a copy with some parts replaced. */

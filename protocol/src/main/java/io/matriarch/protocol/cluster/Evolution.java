@@ -280,7 +280,7 @@ final class Evolution {
             case ClusterResumed e ->
                 state.but().paused(false).handsOff(false).moveOn().build();
             case CommandRefused e -> state;
-            case AgentDecisionsImported e -> state.but().imported(e.through()).build();
+            case AgentDecisionsImported e -> state.withImported(Optional.of(e.through()));
             case HandoverStarted e -> Handover.onStarted(state, e);
             case HandoverProgressed e -> Handover.onProgressed(state, e);
             case HandoverEnded e -> Handover.onEnded(state);

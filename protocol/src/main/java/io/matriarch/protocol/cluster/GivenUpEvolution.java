@@ -38,7 +38,7 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
                 .filter(known -> !known.ranges().isEmpty());
         return givenUp.equals(next.givenUp())
                 ? next
-                : next.but().givenUp(givenUp).build();
+                : next.withGivenUp(givenUp);
     }
 
     private Optional<GivenUp> found() {

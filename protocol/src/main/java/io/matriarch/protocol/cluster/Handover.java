@@ -102,6 +102,6 @@ public record Handover(
     }
 
     private static ClusterState with(ClusterState state, Optional<Handover> next) {
-        return state.but().handover(next).build();
+        return state.withHandover(next);
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.cluster;
 
+import io.matriarch.protocol.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -32,6 +33,7 @@ import java.util.TreeSet;
  * @param failure why it is aborted, or the first thing that has gone wrong after it
  * @param clonesDiffering true if, at the abort that {@code failure} describes, other standbys have confirmed the primary's files, so those that differ are cloned
  */
+@Withers
 public record MajorUpgrade(
         OperationId id,
         OperationId operation,
@@ -46,7 +48,8 @@ public record MajorUpgrade(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Lsn> endOfWal,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpgradedData> upgraded,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> failure,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> clonesDiffering) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> clonesDiffering)
+        implements MajorUpgradeBuilder.With {
 
     public MajorUpgrade {
         held = Collections.unmodifiableSortedSet(new TreeSet<>(held));
@@ -84,12 +87,6 @@ public record MajorUpgrade(
                 upgraded,
                 failure,
                 Optional.empty());
-    }
-
-    /** Whether a major upgrade has taken that cluster offline. */
-    public static boolean isOffline(ClusterState state) {
-        return state.majorUpgrade().isPresent()
-                && state.majorUpgrade().get().phase().isOffline();
     }
 
     /** After a rollback the fallback cleans up last, so the upgrade lasts for as long as that member has the only copy. */

@@ -1,5 +1,7 @@
 package io.matriarch.protocol.cluster;
 
+import java.util.function.UnaryOperator;
+import java.util.Set;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceRemoved;
@@ -30,9 +32,7 @@ final class MajorUpgradeEvolution {
     static ClusterState onStarted(ClusterState state, MajorUpgradeStarted e) {
         var orders = new TreeMap<InstanceId, UpgradeStep>();
         state.instances().keySet().forEach(id -> orders.put(id, UpgradeStep.CHECK));
-        return with(
-                state,
-                state.system()
+        return state.withMajorUpgrade(state.system()
                         .map(system -> new MajorUpgrade(
                                 e.operation(),
                                 e.operation(),
@@ -50,12 +50,19 @@ final class MajorUpgradeEvolution {
     }
 
     static ClusterState onStepEnded(ClusterState state, MajorUpgradeStepEnded e) {
-        return change(state, draft -> {
-            if (draft.orders.remove(e.instance(), e.result().step())) {
-                draft.results.put(e.instance(), e.result());
-                draft.since = e.result().step() == UpgradeStep.REHEARSE ? e.at() : draft.since;
-                e.result().upgraded().ifPresent(data -> draft.upgraded = Optional.of(data));
+        var step = e.result().step();
+        return change(state, upgrade -> {
+            if (upgrade.orders().get(e.instance()) != step) {
+                return upgrade;
             }
+            var results = new TreeMap<>(upgrade.results());
+            results.put(e.instance(), e.result());
+            return upgrade.with()
+                    .orders(without(upgrade.orders(), Set.of(e.instance())))
+                    .results(results)
+                    .since(step == UpgradeStep.REHEARSE ? e.at() : upgrade.since())
+                    .upgraded(e.result().upgraded().or(upgrade::upgraded))
+                    .build();
         });
     }
 
@@ -63,32 +70,29 @@ final class MajorUpgradeEvolution {
         if (state.majorUpgrade().isEmpty()) {
             return state;
         }
-        var wasOffline = MajorUpgrade.isOffline(state);
-        var next = change(state, draft -> {
-                    if (!wasOffline || e.phase() == UpgradePhase.ROLLING_BACK) {
-                        state.leader().ifPresent(leader -> draft.pooler = leader.instance());
-                    }
-                    if (draft.failure.isEmpty() || !draft.operation.equals(e.operation())) {
-                        draft.failure = e.failure();
-                        draft.clonesDiffering = e.clonesDiffering();
-                    }
-                    draft.operation = e.operation();
-                    draft.since = draft.phase == e.phase() && e.epoch().equals(state.epoch()) ? draft.since : e.at();
-                    draft.phase = e.phase();
-                    draft.held.clear();
-                    draft.held.addAll(e.held());
-                    draft.orders.clear();
-                    draft.orders.putAll(e.orders());
-                    draft.results.keySet().removeAll(e.orders().keySet());
-                    draft.endOfWal = e.endOfWal().or(() -> draft.endOfWal);
-                })
-                .but()
-                .epoch(e.epoch())
-                .build();
+        var next = change(state, upgrade -> advanced(upgrade, state, e)).but().epoch(e.epoch()).build();
         return e.primary()
                 .filter(primary -> next.instance(primary.instance()).isPresent())
                 .map(primary -> lead(next, primary, e))
                 .orElse(next);
+    }
+
+    private static MajorUpgrade advanced(MajorUpgrade upgrade, ClusterState state, MajorUpgradeAdvanced e) {
+        var next = upgrade.with()
+                .operation(e.operation())
+                .phase(e.phase())
+                .since(upgrade.phase() == e.phase() && e.epoch().equals(state.epoch()) ? upgrade.since() : e.at())
+                .held(e.held())
+                .orders(e.orders())
+                .results(without(upgrade.results(), e.orders().keySet()))
+                .endOfWal(e.endOfWal().or(upgrade::endOfWal));
+        if (!upgrade.phase().isOffline() || e.phase() == UpgradePhase.ROLLING_BACK) {
+            state.leader().ifPresent(leader -> next.pooler(leader.instance()));
+        }
+        if (upgrade.failure().isEmpty() || !upgrade.operation().equals(e.operation())) {
+            next.failure(e.failure()).clonesDiffering(e.clonesDiffering());
+        }
+        return next.build();
     }
 
     /** No other instance is a candidate before it streams from this one. The backup repository still belongs to the system before. */
@@ -116,13 +120,14 @@ final class MajorUpgradeEvolution {
             return next;
         }
         if (next.lifecycle() != Lifecycle.MANAGED || event instanceof ClusterAdopted) {
-            return with(next, Optional.empty());
+            return next.withMajorUpgrade(Optional.empty());
         }
         if (event instanceof InstanceRemoved removed) {
-            return change(next, draft -> {
-                draft.held.remove(removed.instance());
-                draft.orders.remove(removed.instance());
-                draft.results.remove(removed.instance());
+            var gone = Set.of(removed.instance());
+            return change(next, upgrade -> {
+                var held = new TreeSet<>(upgrade.held());
+                held.removeAll(gone);
+                return upgrade.with().held(held).orders(without(upgrade.orders(), gone)).results(without(upgrade.results(), gone)).build();
             });
         }
         if (event instanceof InstanceTaskFailed failed
@@ -130,77 +135,22 @@ final class MajorUpgradeEvolution {
                 && next.isLedBy(failed.instance())) {
             return change(
                     next,
-                    draft -> draft.failure =
-                            draft.failure.or(() -> Optional.of("the backup failed: " + failed.reason())));
+                    upgrade -> upgrade.withFailure(upgrade.failure().or(() -> Optional.of("the backup failed: " + failed.reason()))));
         }
         return next;
     }
 
     /** An upgrade that has nothing left to do leaves the state. */
-    private static ClusterState change(ClusterState state, Consumer<Draft> change) {
-        return with(
-                state,
-                state.majorUpgrade()
-                        .map(upgrade -> {
-                            var draft = new Draft(upgrade);
-                            change.accept(draft);
-                            return draft.build();
-                        })
-                        .filter(upgrade -> upgrade.phase() != UpgradePhase.CLOSING
+    private static ClusterState change(ClusterState state, UnaryOperator<MajorUpgrade> change) {
+        return state.withMajorUpgrade(state.majorUpgrade().map(change).filter(upgrade -> upgrade.phase() != UpgradePhase.CLOSING
                                 || !upgrade.held().isEmpty()
                                 || !upgrade.orders().isEmpty()
                                 || upgrade.awaitsFirstClone()));
     }
 
-    private static ClusterState with(ClusterState state, Optional<MajorUpgrade> upgrade) {
-        return state.but().majorUpgrade(upgrade).build();
-    }
-
-    private static final class Draft {
-        private final MajorUpgrade before;
-        private final SortedSet<InstanceId> held;
-        private final SortedMap<InstanceId, UpgradeStep> orders;
-        private final SortedMap<InstanceId, StepResult> results;
-        private OperationId operation;
-        private UpgradePhase phase;
-        private Instant since;
-        private InstanceId pooler;
-        private Optional<Lsn> endOfWal;
-        private Optional<UpgradedData> upgraded;
-        private Optional<String> failure;
-        private Optional<Boolean> clonesDiffering;
-
-        Draft(MajorUpgrade before) {
-            this.before = before;
-            held = new TreeSet<>(before.held());
-            orders = new TreeMap<>(before.orders());
-            results = new TreeMap<>(before.results());
-            operation = before.operation();
-            phase = before.phase();
-            since = before.since();
-            pooler = before.pooler();
-            endOfWal = before.endOfWal();
-            upgraded = before.upgraded();
-            failure = before.failure();
-            clonesDiffering = before.clonesDiffering();
-        }
-
-        MajorUpgrade build() {
-            return new MajorUpgrade(
-                    before.id(),
-                    operation,
-                    before.plan(),
-                    phase,
-                    since,
-                    before.oldSystem(),
-                    pooler,
-                    held,
-                    orders,
-                    results,
-                    endOfWal,
-                    upgraded,
-                    failure,
-                    clonesDiffering);
-        }
+    private static <T> SortedMap<InstanceId, T> without(SortedMap<InstanceId, T> all, Set<InstanceId> instances) {
+        var rest = new TreeMap<>(all);
+        rest.keySet().removeAll(instances);
+        return rest;
     }
 }

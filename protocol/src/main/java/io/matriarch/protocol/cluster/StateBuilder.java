@@ -1,5 +1,6 @@
 package io.matriarch.protocol.cluster;
 
+import java.util.function.Consumer;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -25,346 +26,204 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The next state, part by part; lives only while one event is applied. */
+/** Applies the changes of one event to a state, one after the other. */
 final class StateBuilder {
-
-    private final ClusterName name;
-    private Lifecycle lifecycle;
-    private ClusterSettings settings;
-    private final TreeMap<InstanceId, InstanceState> instances;
-    private Epoch epoch;
-    private Optional<Leadership> leader;
-    private Optional<LeadershipChange> change;
-    private Optional<Suspicion> suspicion;
-    private Optional<Standstill> standstill;
-    private boolean paused;
-    private Optional<Boolean> handsOff;
-    private Optional<SystemIdentifier> system;
-    private Optional<SystemIdentifier> former;
-    private Optional<Removal> removal;
-    private StandbySet standbys;
-    private Optional<Rollout> rollout;
-    private final List<Schedule> schedules;
-    private Optional<MajorUpgrade> majorUpgrade;
-    private Optional<SiteSwitch> siteSwitch;
-    private Optional<EtcdMove> etcdMove;
-    private Optional<List<Termination>> terminations;
-    private Optional<CatalogState> catalog;
-    private Optional<List<ConsumerFinding>> consumers;
-    private Optional<SortedMap<InstanceId, Long>> incarnations;
-    private Optional<UpstreamSpec> upstream;
-    private Optional<Timeline> spentTimeline;
-    private Optional<Adoption> adoption;
-    private Optional<Handover> handover;
-    private Optional<LogPosition> imported;
-    private Optional<PasswordRotation> rotation;
-    private Optional<GivenUp> givenUp;
+    private ClusterState state;
 
     StateBuilder(ClusterState from) {
-        name = from.name();
-        lifecycle = from.lifecycle();
-        settings = from.settings();
-        instances = new TreeMap<>(from.instances());
-        epoch = from.epoch();
-        leader = from.leader();
-        change = from.change();
-        suspicion = from.suspicion();
-        standstill = from.standstill();
-        paused = from.paused();
-        handsOff = from.handsOff();
-        system = from.system();
-        former = from.former();
-        removal = from.removal();
-        standbys = from.standbys();
-        rollout = from.rollout();
-        schedules = new ArrayList<>(from.scheduled());
-        majorUpgrade = from.majorUpgrade();
-        siteSwitch = from.siteSwitch();
-        etcdMove = from.etcdMove();
-        terminations = from.terminations();
-        catalog = from.catalog();
-        consumers = from.consumers();
-        incarnations = from.incarnations();
-        upstream = from.upstream();
-        spentTimeline = from.spentTimeline();
-        adoption = from.adoption();
-        handover = from.handover();
-        imported = from.imported();
-        rotation = from.rotation();
-        givenUp = from.givenUp();
+        state = from;
     }
 
-    StateBuilder givenUp(Optional<GivenUp> next) {
-        givenUp = next;
+    ClusterState build() {
+        return state;
+    }
+
+    private StateBuilder set(ClusterState next) {
+        state = next;
         return this;
     }
 
-    /** The finding takes the place of those of the same slot or of another timeline. */
-    StateBuilder consumer(ConsumerFinding finding) {
-        var others = consumers.orElse(List.of()).stream()
-                .filter(old ->
-                        old.timeline().equals(finding.timeline()) && !old.slot().equals(finding.slot()));
-        consumers = Optional.of(Stream.concat(others, Stream.of(finding)).toList());
-        return this;
+    StateBuilder lifecycle(Lifecycle next) {
+        return set(state.withLifecycle(next));
+    }
+
+    StateBuilder settings(ClusterSettings next) {
+        return set(state.withSettings(next));
+    }
+
+    StateBuilder standbys(StandbySet next) {
+        return set(state.withStandbys(next));
+    }
+
+    StateBuilder upstream(Optional<UpstreamSpec> next) {
+        return set(state.withUpstream(next));
+    }
+
+    StateBuilder former(Optional<SystemIdentifier> next) {
+        return set(state.withFormer(next));
+    }
+
+    StateBuilder adoption(Optional<Adoption> next) {
+        return set(state.withAdoption(next));
+    }
+
+    StateBuilder rotation(Optional<PasswordRotation> next) {
+        return set(state.withRotation(next));
+    }
+
+    StateBuilder siteSwitch(Optional<SiteSwitch> next) {
+        return set(state.withSiteSwitch(next));
+    }
+
+    StateBuilder etcdMove(Optional<EtcdMove> next) {
+        return set(state.withEtcdMove(next));
+    }
+
+    StateBuilder spentTimeline(Optional<Timeline> next) {
+        return set(state.withSpentTimeline(next));
     }
 
     StateBuilder incarnations(Optional<SortedMap<InstanceId, Long>> next) {
-        incarnations = next;
-        return this;
+        return set(state.withIncarnations(next));
+    }
+
+    StateBuilder paused(boolean next) {
+        return set(state.withPaused(next));
+    }
+
+    StateBuilder leader(Leadership next) {
+        return set(state.withLeader(Optional.of(next)));
+    }
+
+    StateBuilder system(SystemIdentifier next) {
+        return set(state.withSystem(Optional.of(next)));
+    }
+
+    StateBuilder removal(Removal next) {
+        return set(state.withRemoval(Optional.of(next)));
+    }
+
+    StateBuilder handsOff(boolean next) {
+        return set(state.withHandsOff(Optional.of(next).filter(on -> on)));
+    }
+
+    /** The epoch never decreases. */
+    StateBuilder epoch(Epoch next) {
+        return state.epoch().isBefore(next) ? set(state.withEpoch(next)) : this;
+    }
+
+    StateBuilder put(InstanceState instance) {
+        return instances(all -> all.put(instance.id(), instance));
+    }
+
+    StateBuilder drop(InstanceId instance) {
+        return instances(all -> all.remove(instance));
+    }
+
+    StateBuilder with(InstanceId instance, UnaryOperator<InstanceState> how) {
+        return instances(all -> all.computeIfPresent(instance, (_, member) -> how.apply(member)));
+    }
+
+    private StateBuilder instances(Consumer<SortedMap<InstanceId, InstanceState>> edit) {
+        var all = new TreeMap<>(state.instances());
+        edit.accept(all);
+        return set(state.withInstances(all));
     }
 
     StateBuilder retire(Optional<Boolean> retires, Collection<InstanceId> names) {
-        var next = new TreeMap<>(incarnations.orElseGet(TreeMap::new));
+        var next = new TreeMap<>(state.incarnations().orElseGet(TreeMap::new));
         names.stream()
-                .filter(name -> retires.orElse(false) && instances.containsKey(name))
+                .filter(name -> retires.orElse(false) && state.instances().containsKey(name))
                 .forEach(name -> next.merge(name, 1L, Long::sum));
         return incarnations(next.isEmpty() ? Optional.empty() : Optional.of(next));
     }
 
-    StateBuilder lifecycle(Lifecycle next) {
-        lifecycle = next;
-        return this;
-    }
-
-    StateBuilder settings(ClusterSettings next) {
-        settings = next;
-        return this;
-    }
-
-    StateBuilder put(InstanceState instance) {
-        instances.put(instance.id(), instance);
-        return this;
-    }
-
-    StateBuilder drop(InstanceId instance) {
-        instances.remove(instance);
-        return this;
-    }
-
-    StateBuilder with(InstanceId instance, UnaryOperator<InstanceState> how) {
-        instances.computeIfPresent(instance, (id, state) -> how.apply(state));
-        return this;
-    }
-
-    StateBuilder epoch(Epoch next) {
-        epoch = epoch.isBefore(next) ? next : epoch;
-        return this;
-    }
-
-    StateBuilder leader(Leadership next) {
-        leader = Optional.of(next);
-        return this;
-    }
-
-    StateBuilder begin(LeadershipChange next) {
-        change = Optional.of(next);
-        return moveOn().epoch(next.epoch());
-    }
-
-    StateBuilder endChange() {
-        change = Optional.empty();
-        return this;
-    }
-
-    StateBuilder suspect(Suspicion next) {
-        suspicion = Optional.of(next);
-        return this;
-    }
-
-    StateBuilder restartOrdered() {
-        suspicion = suspicion.map(Suspicion::afterRestart);
-        return this;
-    }
-
-    StateBuilder trust() {
-        suspicion = Optional.empty();
-        standstill = Optional.empty();
-        return this;
-    }
-
-    StateBuilder leadsOn(Optional<Timeline> timeline) {
-        leader = leader.map(l -> l.withTimeline(timeline.orElse(l.timeline())));
-        return this;
-    }
-
-    StateBuilder unfinished(Optional<LeadershipChange> failover) {
-        leader = leader.map(l -> l.withUnfinished(failover));
-        return this;
-    }
-
-    StateBuilder triedInVain(InstanceId candidate) {
-        suspicion = suspicion.map(s -> s.afterTrying(candidate));
-        return this;
-    }
-
-    StateBuilder mayTry(InstanceId candidate) {
-        suspicion = suspicion.map(s -> s.beforeTrying(candidate));
-        return this;
-    }
-
-    StateBuilder standstill(Standstill next) {
-        standstill = Optional.of(next);
-        suspicion = suspicion.map(s -> s.afterStandstill(next));
-        return this;
-    }
-
-    StateBuilder moveOn() {
-        standstill = Optional.empty();
-        suspicion = suspicion.map(Suspicion::afterMovingOn);
-        return this;
-    }
-
-    StateBuilder handsOff(boolean next) {
-        handsOff = Optional.of(next).filter(on -> on);
-        return this;
-    }
-
-    StateBuilder paused(boolean next) {
-        paused = next;
-        return this;
-    }
-
-    StateBuilder system(SystemIdentifier next) {
-        system = Optional.of(next);
-        return this;
-    }
-
-    StateBuilder former(Optional<SystemIdentifier> next) {
-        former = next;
-        return this;
-    }
-
-    StateBuilder standbys(StandbySet next) {
-        standbys = next;
-        return this;
-    }
-
-    StateBuilder removal(Removal next) {
-        removal = Optional.of(next);
-        return this;
-    }
-
-    StateBuilder begin(Rollout next) {
-        rollout = Optional.of(next);
-        return this;
-    }
-
-    StateBuilder majorUpgrade(Optional<MajorUpgrade> next) {
-        majorUpgrade = next;
-        return this;
-    }
-
-    StateBuilder siteSwitch(Optional<SiteSwitch> next) {
-        siteSwitch = next;
-        return this;
-    }
-
-    StateBuilder terminations(List<Termination> next) {
-        terminations = Optional.of(next);
-        return this;
-    }
-
-    StateBuilder etcdMove(Optional<EtcdMove> move) {
-        etcdMove = move;
-        return this;
-    }
-
-    StateBuilder catalog(UnaryOperator<CatalogState> step) {
-        catalog = Optional.of(step.apply(catalog.orElse(CatalogState.NONE)))
-                .filter(next -> !next.equals(CatalogState.NONE));
-        return this;
-    }
-
-    StateBuilder endRollout() {
-        rollout = Optional.empty();
-        return this;
-    }
-
-    /** What happens counts for the rollout under way, if there is one. */
-    StateBuilder rollout(UnaryOperator<Rollout> step) {
-        rollout = rollout.map(step);
-        return this;
+    /** The finding replaces those of the same slot or of another timeline. */
+    StateBuilder consumer(ConsumerFinding finding) {
+        var others = state.consumers().orElse(List.of()).stream()
+                .filter(old -> old.timeline().equals(finding.timeline()) && !old.slot().equals(finding.slot()));
+        return set(state.withConsumers(Optional.of(Stream.concat(others, Stream.of(finding)).toList())));
     }
 
     StateBuilder schedule(Schedule next) {
-        unschedule(next.id());
-        schedules.add(next);
-        schedules.sort(Comparator.comparing(Schedule::due));
-        return this;
+        var others = state.scheduled().stream().filter(schedule -> !schedule.id().equals(next.id()));
+        return schedules(Stream.concat(others, Stream.of(next)).sorted(Comparator.comparing(Schedule::due)));
     }
 
     StateBuilder unschedule(OperationId id) {
-        schedules.removeIf(schedule -> schedule.id().equals(id));
-        return this;
+        return schedules(state.scheduled().stream().filter(schedule -> !schedule.id().equals(id)));
     }
 
     StateBuilder unscheduleAll() {
-        schedules.clear();
-        return this;
+        return schedules(Stream.empty());
     }
 
-    StateBuilder upstream(Optional<UpstreamSpec> next) {
-        upstream = next;
-        return this;
+    private StateBuilder schedules(Stream<Schedule> all) {
+        return set(state.withSchedules(Optional.of(all.toList())));
     }
 
-    StateBuilder spentTimeline(Optional<Timeline> next) {
-        spentTimeline = next;
-        return this;
+    StateBuilder begin(LeadershipChange next) {
+        return set(state.withChange(Optional.of(next))).moveOn().epoch(next.epoch());
     }
 
-    StateBuilder adoption(Optional<Adoption> next) {
-        adoption = next;
-        return this;
+    StateBuilder endChange() {
+        return set(state.withChange(Optional.empty()));
     }
 
-    StateBuilder handover(Optional<Handover> next) {
-        handover = next;
-        return this;
+    StateBuilder leadsOn(Optional<Timeline> timeline) {
+        return set(state.withLeader(state.leader().map(leader -> leader.withTimeline(timeline.orElse(leader.timeline())))));
     }
 
-    StateBuilder imported(LogPosition next) {
-        imported = Optional.of(next);
-        return this;
+    StateBuilder unfinished(Optional<LeadershipChange> failover) {
+        return set(state.withLeader(state.leader().map(leader -> leader.withUnfinished(failover))));
     }
 
-    StateBuilder rotation(Optional<PasswordRotation> next) {
-        rotation = next;
-        return this;
+    StateBuilder suspect(Suspicion next) {
+        return set(state.withSuspicion(Optional.of(next)));
     }
 
-    ClusterState build() {
-        return new ClusterState(
-                name,
-                lifecycle,
-                settings,
-                instances,
-                epoch,
-                leader,
-                change,
-                suspicion,
-                standstill,
-                paused,
-                system,
-                former,
-                removal,
-                standbys,
-                rollout,
-                upstream,
-                spentTimeline,
-                handsOff,
-                adoption,
-                imported,
-                rotation,
-                Optional.of(schedules),
-                handover,
-                majorUpgrade,
-                siteSwitch,
-                givenUp,
-                catalog,
-                etcdMove,
-                terminations,
-                consumers,
-                incarnations);
+    StateBuilder trust() {
+        return set(state.with().suspicion(Optional.empty()).standstill(Optional.empty()).build());
+    }
+
+    StateBuilder restartOrdered() {
+        return suspicion(Suspicion::afterRestart);
+    }
+
+    StateBuilder triedInVain(InstanceId candidate) {
+        return suspicion(suspicion -> suspicion.afterTrying(candidate));
+    }
+
+    StateBuilder mayTry(InstanceId candidate) {
+        return suspicion(suspicion -> suspicion.beforeTrying(candidate));
+    }
+
+    StateBuilder standstill(Standstill next) {
+        return set(state.withStandstill(Optional.of(next))).suspicion(suspicion -> suspicion.afterStandstill(next));
+    }
+
+    StateBuilder moveOn() {
+        return set(state.withStandstill(Optional.empty())).suspicion(Suspicion::afterMovingOn);
+    }
+
+    private StateBuilder suspicion(UnaryOperator<Suspicion> step) {
+        return set(state.withSuspicion(state.suspicion().map(step)));
+    }
+
+    StateBuilder begin(Rollout next) {
+        return set(state.withRollout(Optional.of(next)));
+    }
+
+    /** Changes the rollout in progress, if there is one. */
+    StateBuilder rollout(UnaryOperator<Rollout> step) {
+        return set(state.withRollout(state.rollout().map(step)));
+    }
+
+    StateBuilder endRollout() {
+        return set(state.withRollout(Optional.empty()));
+    }
+
+    StateBuilder catalog(UnaryOperator<CatalogState> step) {
+        return set(state.withCatalog(Optional.of(step.apply(CatalogState.of(state))).filter(next -> !next.equals(CatalogState.NONE))));
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.cluster;
 
+import java.util.Optional;
 import io.matriarch.protocol.event.RolloutAbandoned;
 import io.matriarch.protocol.event.ScheduleTriggered;
 import io.matriarch.protocol.event.TerminationDecided;
@@ -49,8 +50,6 @@ final class TerminationEvolution {
                 .flatMap(operations -> operations)
                 .toList();
         var kept = state.terminations().orElse(List.of()).stream().filter(entry -> current.contains(entry.operation()));
-        return state.but()
-                .terminations(Stream.concat(kept, Stream.of(added)).toList())
-                .build();
+        return state.withTerminations(Optional.of(Stream.concat(kept, Stream.of(added)).toList()));
     }
 }

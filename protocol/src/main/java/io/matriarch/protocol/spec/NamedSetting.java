@@ -1,5 +1,9 @@
 package io.matriarch.protocol.spec;
 
+import static io.matriarch.protocol.spec.SettingParsers.between;
+import static io.matriarch.protocol.spec.SettingParsers.flag;
+import static io.matriarch.protocol.spec.SettingParsers.matching;
+
 import io.matriarch.protocol.id.NodeAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,18 +29,8 @@ public record NamedSetting<T>(
 
     private static final List<NamedSetting<?>> DECLARED = new ArrayList<>();
 
-    public static final NamedSetting<String> DATA = declare(
-            "pg_data",
-            "",
-            "Data directory of a new instance; by default `<base>/<instance>/data`.",
-            "an absolute path",
-            NamedSetting::path);
-    public static final NamedSetting<String> WAL = declare(
-            "pg_wal_dir",
-            "",
-            "Directory below which WAL is kept, from the next build, clone or restore on.",
-            "an absolute path",
-            NamedSetting::path);
+    public static final NamedSetting<String> DATA = declarePath("pg_data", "", "Data directory of a new instance; by default `<base>/<instance>/data`.");
+    public static final NamedSetting<String> WAL = declarePath("pg_wal_dir", "", "Directory below which WAL is kept, from the next build, clone or restore on.");
     public static final NamedSetting<String> CLONE_FROM = declare(
             "pg_clone_from",
             "member",
@@ -49,30 +43,10 @@ public record NamedSetting<T>(
             "How long WAL that a rewind has discarded is kept.",
             "a duration such as 30d",
             text -> Units.duration(text).filter(Duration::isPositive));
-    public static final NamedSetting<Boolean> DISK_FULL_READ_ONLY = declare(
-            "pg_disk_full_read_only",
-            "",
-            "Whether a primary refuses writes while a disk is almost full; by default it does.",
-            "true or false",
-            NamedSetting::flag);
-    public static final NamedSetting<Boolean> SLOT_SYNC = declare(
-            "pg_slot_sync",
-            "true",
-            "Whether standbys keep copies of users' replication slots, and a switchover waits for them.",
-            "true or false",
-            NamedSetting::flag);
-    public static final NamedSetting<Boolean> CONSUMERS_WAIT = declare(
-            "pg_consumers_wait",
-            "",
-            "From PostgreSQL 17 on, whether the consumers of logical slots get a change only once the standbys have it; by default they do.",
-            "true or false",
-            NamedSetting::flag);
-    public static final NamedSetting<Boolean> SUBSCRIPTION_SYNC = declare(
-            "pg_subscription_sync",
-            "",
-            "In quorum mode, whether subscriptions get `synchronous_commit = on`, so that a failover loses none of their rows; by default they do.",
-            "true or false",
-            NamedSetting::flag);
+    public static final NamedSetting<Boolean> DISK_FULL_READ_ONLY = declareFlag("pg_disk_full_read_only", "", "Whether a primary refuses writes while a disk is almost full; by default it does.");
+    public static final NamedSetting<Boolean> SLOT_SYNC = declareFlag("pg_slot_sync", "true", "Whether standbys keep copies of users' replication slots, and a switchover waits for them.");
+    public static final NamedSetting<Boolean> CONSUMERS_WAIT = declareFlag("pg_consumers_wait", "", "From PostgreSQL 17 on, whether the consumers of logical slots get a change only once the standbys have it; by default they do.");
+    public static final NamedSetting<Boolean> SUBSCRIPTION_SYNC = declareFlag("pg_subscription_sync", "", "In quorum mode, whether subscriptions get `synchronous_commit = on`, so that a failover loses none of their rows; by default they do.");
     public static final NamedSetting<Duration> FAILOVER_DELAY = declare(
             "pg_failover_delay",
             "0",
@@ -99,26 +73,11 @@ public record NamedSetting<T>(
             "extra_float_digits",
             "Startup parameters that PgBouncer ignores instead of refusing the login. The default is always among them.",
             "a list of parameter names, such as [ search_path, options ]",
-            text -> matching("[\\w., ]{0,1000}").apply(text).map(NamedSetting::words));
-    public static final NamedSetting<Boolean> POOLER_LIMITS_POOLS = declare(
-            "pgbouncer_limit_pools",
-            "",
-            "Whether all pools together are kept below `max_connections`; by default they are.",
-            "true or false",
-            NamedSetting::flag);
-    public static final NamedSetting<Boolean> POOLER_QUEUES_SESSIONS = declare(
-            "pgbouncer_queue_sessions",
-            "",
-            "Whether session pools have the sizes of transaction pools, and further clients wait for up to 120s; by default they do not.",
-            "true or false",
-            NamedSetting::flag);
+            text -> matching("[\\w., ]{0,1000}").apply(text).map(SettingParsers::words));
+    public static final NamedSetting<Boolean> POOLER_LIMITS_POOLS = declareFlag("pgbouncer_limit_pools", "", "Whether all pools together are kept below `max_connections`; by default they are.");
+    public static final NamedSetting<Boolean> POOLER_QUEUES_SESSIONS = declareFlag("pgbouncer_queue_sessions", "", "Whether session pools have the sizes of transaction pools, and further clients wait for up to 120s; by default they do not.");
 
-    public static final NamedSetting<Boolean> SERVICES_FOLLOW_RULES = declare(
-            "haproxy_follow_rules",
-            "",
-            "Whether a service without `allow` admits only addresses that the access rules admit for some role; by default it does.",
-            "true or false",
-            NamedSetting::flag);
+    public static final NamedSetting<Boolean> SERVICES_FOLLOW_RULES = declareFlag("haproxy_follow_rules", "", "Whether a service without `allow` admits only addresses that the access rules admit for some role; by default it does.");
 
     public static final NamedSetting<Duration> REPLICA_MAX_LAG = declare(
             "pg_replica_max_lag",
@@ -135,12 +94,7 @@ public record NamedSetting<T>(
             CrossZoneSync.RULE,
             CrossZoneSync::of);
 
-    public static final NamedSetting<Boolean> SYNC_STRICT = declare(
-            "pg_sync_strict",
-            "true",
-            "In quorum mode, whether commits wait while no synchronous standby is left; `false` where quorum mode is the default.",
-            "true or false",
-            NamedSetting::flag);
+    public static final NamedSetting<Boolean> SYNC_STRICT = declareFlag("pg_sync_strict", "true", "In quorum mode, whether commits wait while no synchronous standby is left; `false` where quorum mode is the default.");
 
     public static final NamedSetting<Integer> SYNC_NODE_COUNT = declare(
             "pg_sync_node_count",
@@ -163,7 +117,7 @@ public record NamedSetting<T>(
             "a host name or an IP address",
             matching("[A-Za-z0-9_.:][A-Za-z0-9_.:-]{0,252}"));
     public static final NamedSetting<Integer> SSH_PORT = declare(
-            "ansible_port", "", "SSH port, if not `matriarch.ssh.port`.", "a port from 1 to 65535", NamedSetting::port);
+            "ansible_port", "", "SSH port, if not `matriarch.ssh.port`.", "a port from 1 to 65535", SettingParsers::port);
     public static final NamedSetting<String> SSH_USER = declare(
             "ansible_user",
             "",
@@ -182,12 +136,7 @@ public record NamedSetting<T>(
     public static final NamedSetting<List<String>> ON_ROLE_CHANGE =
             callback("on_role_change", "the instance has been promoted or demoted");
 
-    public static final NamedSetting<Boolean> ETCD_COMPACTION = declare(
-            "pg_etcd_compaction",
-            "true",
-            "Whether the primary's agent may compact etcd's history. Turn it off for a shared etcd that compacts itself.",
-            "true or false",
-            NamedSetting::flag);
+    public static final NamedSetting<Boolean> ETCD_COMPACTION = declareFlag("pg_etcd_compaction", "true", "Whether the primary's agent may compact etcd's history. Turn it off for a shared etcd that compacts itself.");
     public static final NamedSetting<Long> ETCD_QUOTA = declare(
             "pg_etcd_quota",
             "2GB",
@@ -206,29 +155,18 @@ public record NamedSetting<T>(
             "User for Loki's basic authentication.",
             "a name without spaces or a colon",
             matching("[!-9;-~]{1,150}"));
-    public static final NamedSetting<String> LOKI_PASSWORD_FILE = declare(
-            "loki_password_file",
-            "",
-            "File on each host with that user's password.",
-            "an absolute path",
-            NamedSetting::path);
+    public static final NamedSetting<String> LOKI_PASSWORD_FILE = declarePath("loki_password_file", "", "File on each host with that user's password.");
 
-    public static final NamedSetting<Boolean> TLS = declare(
-            "pg_tls",
-            "",
-            "Issued certificates for PostgreSQL and PgBouncer, and verified TLS between members. If not set, a new cluster has it and an existing one stays as it is.",
-            "true or false",
-            NamedSetting::flag);
+    public static final NamedSetting<Boolean> TLS = declareFlag("pg_tls", "", "Issued certificates for PostgreSQL and PgBouncer, and verified TLS between members. If not set, a new cluster has it and an existing one stays as it is.");
 
     public static final NamedSetting<List<String>> TLS_NAMES = declare(
             "pg_tls_names",
             "",
             "Further DNS names and addresses for the certificates, separated by commas.",
             "host names or IP addresses separated by commas, such as db.example.com,10.10.10.5",
-            NamedSetting::hosts);
+            SettingParsers::hosts);
 
-    public static final NamedSetting<Boolean> REST_TLS = declare(
-            "patroni_ssl_enabled", "false", "HTTPS on the agent's REST port.", "true or false", NamedSetting::flag);
+    public static final NamedSetting<Boolean> REST_TLS = declareFlag("patroni_ssl_enabled", "false", "HTTPS on the agent's REST port.");
 
     public static final NamedSetting<String> REST_USER = declare(
             "patroni_username",
@@ -237,12 +175,7 @@ public record NamedSetting<T>(
             "a name without spaces, braces or a colon",
             matching("[!-9;-z|~]{1,150}"));
 
-    public static final NamedSetting<Boolean> REST_KEEPS_PASSWORD = declare(
-            "patroni_keep_password",
-            "false",
-            "Without `patroni_password`, write requests need the password that the adoption has read from Patroni.",
-            "true or false",
-            NamedSetting::flag);
+    public static final NamedSetting<Boolean> REST_KEEPS_PASSWORD = declareFlag("patroni_keep_password", "false", "Without `patroni_password`, write requests need the password that the adoption has read from Patroni.");
 
     public static final NamedSetting<Allowlist> REST_ALLOWLIST = declare(
             "patroni_allowlist",
@@ -258,19 +191,9 @@ public record NamedSetting<T>(
             "0.0.0.0",
             matching("0\\.0\\.0\\.0"));
 
-    public static final NamedSetting<String> REST_CERTFILE = declare(
-            "patroni_certfile",
-            "",
-            "File on the host with your own certificate for HTTPS on the REST port. `patroni_ssl_enabled` takes precedence.",
-            "an absolute path",
-            NamedSetting::path);
+    public static final NamedSetting<String> REST_CERTFILE = declarePath("patroni_certfile", "", "File on the host with your own certificate for HTTPS on the REST port. `patroni_ssl_enabled` takes precedence.");
 
-    public static final NamedSetting<String> REST_KEYFILE = declare(
-            "patroni_keyfile",
-            "",
-            "File with its private key, if that is not in `patroni_certfile`.",
-            "an absolute path",
-            NamedSetting::path);
+    public static final NamedSetting<String> REST_KEYFILE = declarePath("patroni_keyfile", "", "File with its private key, if that is not in `patroni_certfile`.");
 
     public static final NamedSetting<String> MEMBER_NAME = declare(
             "patroni_name",
@@ -279,12 +202,7 @@ public record NamedSetting<T>(
             "a name of letters, digits and . _ -",
             matching("\\w[\\w.-]{0,252}"));
 
-    public static final NamedSetting<Boolean> ETCD_EXTERNAL = declare(
-            "pg_etcd_external",
-            "false",
-            "The cluster uses the group `etcd` with credentials of its own, whatever the server is configured with; fixed once it exists.",
-            "true or false",
-            NamedSetting::flag);
+    public static final NamedSetting<Boolean> ETCD_EXTERNAL = declareFlag("pg_etcd_external", "false", "The cluster uses the group `etcd` with credentials of its own, whatever the server is configured with; fixed once it exists.");
 
     public static final NamedSetting<String> ETCD_USER = declare(
             "pg_etcd_username",
@@ -309,21 +227,11 @@ public record NamedSetting<T>(
                     ? Optional.of(List.of())
                     : matching("(\\w{1,63}\\.[\\w-]{1,63}(, *|$)){1,64}")
                             .apply(text)
-                            .map(NamedSetting::words));
+                            .map(SettingParsers::words));
 
-    public static final NamedSetting<String> FS_MAIN = declare(
-            "pg_fs_main",
-            "",
-            "A new cluster keeps its data below `<pg_fs_main>/<cluster>`, unless `pg_data` is set to something other than `/pg/data`.",
-            "an absolute path",
-            NamedSetting::path);
+    public static final NamedSetting<String> FS_MAIN = declarePath("pg_fs_main", "", "A new cluster keeps its data below `<pg_fs_main>/<cluster>`, unless `pg_data` is set to something other than `/pg/data`.");
 
-    public static final NamedSetting<String> FS_BACKUP = declare(
-            "pg_fs_backup",
-            "",
-            "A new cluster's local repository is `<pg_fs_backup>/<cluster>`, unless it has a `path` other than `/pg/backup`.",
-            "an absolute path",
-            NamedSetting::path);
+    public static final NamedSetting<String> FS_BACKUP = declarePath("pg_fs_backup", "", "A new cluster's local repository is `<pg_fs_backup>/<cluster>`, unless it has a `path` other than `/pg/backup`.");
 
     public static final NamedSetting<String> LC_COLLATE = declare(
             "pg_lc_collate",
@@ -367,40 +275,15 @@ public record NamedSetting<T>(
             "a database name",
             matching("\\P{Cntrl}{1,63}"));
 
-    public static final NamedSetting<Boolean> PROVISION = declare(
-            "pg_provision",
-            "true",
-            "`false` leaves `pg_users` and `pg_databases` out of a new cluster and its PgBouncer.",
-            "true or false",
-            NamedSetting::flag);
+    public static final NamedSetting<Boolean> PROVISION = declareFlag("pg_provision", "true", "`false` leaves `pg_users` and `pg_databases` out of a new cluster and its PgBouncer.");
 
-    public static final NamedSetting<Boolean> ETCD_LOGIN = declare(
-            "pg_etcd_login",
-            "false",
-            "The cluster's hosts get an etcd user with permission only for its keys. Run `prepare` before `apply`.",
-            "true or false",
-            NamedSetting::flag);
+    public static final NamedSetting<Boolean> ETCD_LOGIN = declareFlag("pg_etcd_login", "false", "The cluster's hosts get an etcd user with permission only for its keys. Run `prepare` before `apply`.");
 
-    public static final NamedSetting<String> EXPORTER_PROGRAM = declare(
-            "pg_exporter_program",
-            "",
-            "Where `pg_exporter` is installed on the host. It then serves the metrics of PostgreSQL and PgBouncer.",
-            "an absolute path",
-            NamedSetting::path);
+    public static final NamedSetting<String> EXPORTER_PROGRAM = declarePath("pg_exporter_program", "", "Where `pg_exporter` is installed on the host. It then serves the metrics of PostgreSQL and PgBouncer.");
 
-    public static final NamedSetting<String> EXPORTER_COLLECTORS = declare(
-            "pg_exporter_collectors",
-            "/etc/pg_exporter.yml",
-            "File or directory on the host with that program's collectors for PostgreSQL.",
-            "an absolute path",
-            NamedSetting::path);
+    public static final NamedSetting<String> EXPORTER_COLLECTORS = declarePath("pg_exporter_collectors", "/etc/pg_exporter.yml", "File or directory on the host with that program's collectors for PostgreSQL.");
 
-    public static final NamedSetting<String> POOLER_EXPORTER_COLLECTORS = declare(
-            "pgbouncer_exporter_collectors",
-            "",
-            "Its collectors for PgBouncer; by default `pg_exporter_collectors`.",
-            "an absolute path",
-            NamedSetting::path);
+    public static final NamedSetting<String> POOLER_EXPORTER_COLLECTORS = declarePath("pgbouncer_exporter_collectors", "", "Its collectors for PgBouncer; by default `pg_exporter_collectors`.");
 
     public static final NamedSetting<SslMode> REPLICATION_SSLMODE = declare(
             "pg_replication_sslmode",
@@ -409,12 +292,7 @@ public record NamedSetting<T>(
             "require, verify-ca or verify-full",
             text -> SslMode.of(text).filter(SslMode::isEncrypted));
 
-    public static final NamedSetting<String> REPLICATION_SSLROOTCERT = declare(
-            "pg_replication_sslrootcert",
-            "",
-            "File on each host with the root certificate that verifies those.",
-            "an absolute path",
-            NamedSetting::path);
+    public static final NamedSetting<String> REPLICATION_SSLROOTCERT = declarePath("pg_replication_sslrootcert", "", "File on each host with the root certificate that verifies those.");
 
     public static final NamedSetting<String> UPSTREAM_SLOT = declare(
             "pg_upstream_slot",
@@ -430,12 +308,7 @@ public record NamedSetting<T>(
             "disable, prefer, require, verify-ca or verify-full",
             SslMode::of);
 
-    public static final NamedSetting<String> UPSTREAM_SSLROOTCERT = declare(
-            "pg_upstream_sslrootcert",
-            "",
-            "File on each host with the upstream's root certificate; by default the CA of this cluster.",
-            "an absolute path",
-            NamedSetting::path);
+    public static final NamedSetting<String> UPSTREAM_SSLROOTCERT = declarePath("pg_upstream_sslrootcert", "", "File on each host with the upstream's root certificate; by default the CA of this cluster.");
 
     public static final NamedSetting<String> SITE_PEER = declare(
             "pg_site_peer",
@@ -449,21 +322,16 @@ public record NamedSetting<T>(
             "",
             "The hosts of that cluster, separated by commas, if it is not in the inventory.",
             "host names or IP addresses separated by commas, such as 10.20.0.11,10.20.0.12",
-            NamedSetting::hosts);
+            SettingParsers::hosts);
 
     public static final NamedSetting<Integer> SITE_PORT = declare(
             "pg_site_port",
             "",
             "The `pg_port` of those hosts, if it differs.",
             "a port from 1 to 65535",
-            NamedSetting::port);
+            SettingParsers::port);
 
-    public static final NamedSetting<Boolean> SITE_FORWARD = declare(
-            "pg_site_forward",
-            "true",
-            "Whether the standby site of a pair passes clients of its primary service on to the writable site.",
-            "true or false",
-            NamedSetting::flag);
+    public static final NamedSetting<Boolean> SITE_FORWARD = declareFlag("pg_site_forward", "true", "Whether the standby site of a pair passes clients of its primary service on to the writable site.");
 
     public static final NamedSetting<String> SITE_RECORD = declare(
             "site_record",
@@ -493,19 +361,14 @@ public record NamedSetting<T>(
             "a list such as db1.example.com=10.10.10.11",
             matching(".+"));
 
-    public static final NamedSetting<Boolean> POOLER_FOLLOWS_RULES = declare(
-            "pooler_follows_rules",
-            "false",
-            "Whether PgBouncer's access rules are derived from PostgreSQL's. Each apply sets it.",
-            "true or false",
-            NamedSetting::flag);
+    public static final NamedSetting<Boolean> POOLER_FOLLOWS_RULES = declareFlag("pooler_follows_rules", "false", "Whether PgBouncer's access rules are derived from PostgreSQL's. Each apply sets it.");
 
     public static final NamedSetting<List<String>> KEPT_DEFAULTS = declare(
             "kept_defaults",
             "",
             "The keys that the inventory declares with the value of a former default. Each apply sets it.",
             "a list such as pg_rpo",
-            text -> matching(".+").apply(text).map(NamedSetting::words));
+            text -> matching(".+").apply(text).map(SettingParsers::words));
 
     /** False for one that the orchestrator sets, and that an inventory cannot declare. */
     public boolean isInventoryKey() {
@@ -573,6 +436,14 @@ public record NamedSetting<T>(
         return setting;
     }
 
+    private static NamedSetting<Boolean> declareFlag(String key, String byDefault, String meaning) {
+        return declare(key, byDefault, meaning, "true or false", SettingParsers::flag);
+    }
+
+    private static NamedSetting<String> declarePath(String key, String byDefault, String meaning) {
+        return declare(key, byDefault, meaning, "an absolute path", SettingParsers::path);
+    }
+
     private static NamedSetting<List<String>> callback(String action, String occasion) {
         return declare(
                 "pg_callback_" + action,
@@ -580,50 +451,5 @@ public record NamedSetting<T>(
                 "Command run on the host when " + occasion + ".",
                 CommandLine.RULE,
                 CommandLine::words);
-    }
-
-    private static Function<String, Optional<String>> matching(String pattern) {
-        return text -> Optional.of(text).filter(_ -> text.matches(pattern));
-    }
-
-    /** A number without a unit means seconds, as in {@code pg_rto}. */
-    private static Function<String, Optional<Duration>> between(Duration least, Duration most) {
-        return text -> Units.duration(text.matches("\\d+") ? text + "s" : text)
-                .filter(time -> time.compareTo(least) >= 0 && time.compareTo(most) <= 0);
-    }
-
-    private static Optional<String> path(String text) {
-        return matching("(/(?!\\.\\.?(/|$))[\\w.@+-]+){1,32}/?").apply(text).map(path -> path.replaceFirst("/$", ""));
-    }
-
-    private static Optional<List<String>> hosts(String text) {
-        var hosts = List.of(text.strip().split("\\s*,\\s*", -1));
-        return Optional.of(hosts).filter(_ -> hosts.stream().allMatch(NamedSetting::isHost));
-    }
-
-    private static boolean isHost(String text) {
-        try {
-            return HostLine.isName(text) || new NodeAddress(text).isOfOneMachine();
-        } catch (IllegalArgumentException neither) {
-            return false;
-        }
-    }
-
-    private static Optional<Integer> port(String text) {
-        return matching("[1-9]\\d{0,4}").apply(text).map(Integer::parseInt).filter(port -> port <= 65_535);
-    }
-
-    private static Optional<Boolean> flag(String text) {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "true", "yes", "y", "on" -> Optional.of(true);
-            case "false", "no", "n", "off" -> Optional.of(false);
-            default -> Optional.empty();
-        };
-    }
-
-    private static List<String> words(String text) {
-        return Stream.of(text.split("[, ]+", -1))
-                .filter(word -> !word.isEmpty())
-                .toList();
     }
 }

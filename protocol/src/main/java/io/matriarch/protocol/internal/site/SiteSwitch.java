@@ -1,7 +1,6 @@
 package io.matriarch.protocol.internal.site;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
@@ -42,15 +41,6 @@ public record SiteSwitch(
         CATCHING_UP,
         /** This site is the writable one, and has yet to acknowledge a commit. */
         PROMOTING
-    }
-
-    public static Optional<SiteSwitch> in(ClusterState state, Phase phase) {
-        return state.siteSwitch().filter(running -> running.phase == phase);
-    }
-
-    /** Whether only this operation may decide which server is primary. */
-    public static boolean isOffline(ClusterState state) {
-        return state.siteSwitch().isPresent() && state.siteSwitch().get().phase == Phase.STOPPING;
     }
 
     public SiteSwitch next(Phase next, Epoch in, Instant now) {
