@@ -63,96 +63,6 @@ public record AgentConfig(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PatroniApi> patroni)
         implements AgentConfigBuilder.With {
 
-    /** Without credentials for the REST API. */
-    public AgentConfig(
-            InstanceId instance,
-            NodeAddress address,
-            String baseDirectory,
-            Optional<String> binDirectory,
-            List<String> etcdEndpoints,
-            LeaseTimings lease,
-            ClusterSettings settings,
-            List<Member> members,
-            Secret postgresPassword,
-            Secret replicationPassword,
-            SortedMap<RoleName, Secret> rolePasswords,
-            Optional<BackupSecrets> backupSecrets,
-            Optional<SortedMap<DatabaseName, Secret>> baselines,
-            Optional<SystemIdentifier> former,
-            Optional<Boolean> paused,
-            Optional<EtcdAccess> etcdAccess,
-            Optional<Boolean> handsOff,
-            Optional<Instant> issuedAt,
-            Optional<TlsConfig> tls,
-            Optional<PasswordChange> passwordChange) {
-        this(
-                instance,
-                address,
-                baseDirectory,
-                binDirectory,
-                etcdEndpoints,
-                lease,
-                settings,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                paused,
-                etcdAccess,
-                handsOff,
-                issuedAt,
-                tls,
-                passwordChange,
-                Optional.empty());
-    }
-
-    /** Of a cluster whose passwords were never rotated. */
-    public AgentConfig(
-            InstanceId instance,
-            NodeAddress address,
-            String baseDirectory,
-            Optional<String> binDirectory,
-            List<String> etcdEndpoints,
-            LeaseTimings lease,
-            ClusterSettings settings,
-            List<Member> members,
-            Secret postgresPassword,
-            Secret replicationPassword,
-            SortedMap<RoleName, Secret> rolePasswords,
-            Optional<BackupSecrets> backupSecrets,
-            Optional<SortedMap<DatabaseName, Secret>> baselines,
-            Optional<SystemIdentifier> former,
-            Optional<Boolean> paused,
-            Optional<EtcdAccess> etcdAccess,
-            Optional<Boolean> handsOff,
-            Optional<Instant> issuedAt,
-            Optional<TlsConfig> tls) {
-        this(
-                instance,
-                address,
-                baseDirectory,
-                binDirectory,
-                etcdEndpoints,
-                lease,
-                settings,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                paused,
-                etcdAccess,
-                handsOff,
-                issuedAt,
-                tls,
-                Optional.empty());
-    }
-
     public AgentConfig {
         etcdEndpoints = List.copyOf(etcdEndpoints);
         members = List.copyOf(members);
@@ -184,48 +94,6 @@ public record AgentConfig(
         return withTls(Optional.of(other));
     }
 
-    /** Without a certificate. */
-    public AgentConfig(
-            InstanceId instance,
-            NodeAddress address,
-            String baseDirectory,
-            Optional<String> binDirectory,
-            List<String> etcdEndpoints,
-            LeaseTimings lease,
-            ClusterSettings settings,
-            List<Member> members,
-            Secret postgresPassword,
-            Secret replicationPassword,
-            SortedMap<RoleName, Secret> rolePasswords,
-            Optional<BackupSecrets> backupSecrets,
-            Optional<SortedMap<DatabaseName, Secret>> baselines,
-            Optional<SystemIdentifier> former,
-            Optional<Boolean> paused,
-            Optional<EtcdAccess> etcdAccess,
-            Optional<Boolean> handsOff,
-            Optional<Instant> issuedAt) {
-        this(
-                instance,
-                address,
-                baseDirectory,
-                binDirectory,
-                etcdEndpoints,
-                lease,
-                settings,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                paused,
-                etcdAccess,
-                handsOff,
-                issuedAt,
-                Optional.empty());
-    }
-
     /** Not issued yet. */
     public AgentConfig(
             InstanceId instance,
@@ -245,25 +113,7 @@ public record AgentConfig(
             Optional<Boolean> paused,
             Optional<EtcdAccess> etcdAccess,
             Optional<Boolean> handsOff) {
-        this(
-                instance,
-                address,
-                baseDirectory,
-                binDirectory,
-                etcdEndpoints,
-                lease,
-                settings,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                paused,
-                etcdAccess,
-                handsOff,
-                Optional.empty());
+        this(instance, address, baseDirectory, binDirectory, etcdEndpoints, lease, settings, members, postgresPassword, replicationPassword, rolePasswords, backupSecrets, baselines, former, paused, etcdAccess, handsOff, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Outside a pause with hands off. */

@@ -161,47 +161,6 @@ public record AgentReport(
                 Optional.empty());
     }
 
-    /** Without a report on its storage. */
-    public AgentReport(
-            long sequence,
-            InstanceId instance,
-            Epoch accepted,
-            PostgresReport postgres,
-            Optional<Epoch> heldEpoch,
-            Duration authority,
-            Optional<Activity> activity,
-            List<Outcome> outcomes,
-            Optional<String> obstacle,
-            Optional<Epoch> pledged,
-            Optional<Ailment> ailment,
-            List<String> troubles,
-            Optional<Appeal> appeal,
-            Optional<ArchiveReport> archive,
-            Optional<HostProbe> probe,
-            Optional<Epoch> awaitsFirstWrite,
-            Optional<NewerConfiguration> newerConfiguration) {
-        this(
-                sequence,
-                instance,
-                accepted,
-                postgres,
-                heldEpoch,
-                authority,
-                activity,
-                outcomes,
-                obstacle,
-                pledged,
-                ailment,
-                troubles,
-                appeal,
-                archive,
-                probe,
-                awaitsFirstWrite,
-                newerConfiguration,
-                Optional.empty(),
-                Optional.empty());
-    }
-
     /** Begins an entry of {@code troubles} that is no fault: {@code apply} shows it, {@code list} does not. */
     public static final String ADVICE = "advice: ";
 
@@ -231,24 +190,7 @@ public record AgentReport(
             Optional<ArchiveReport> archive,
             Optional<HostProbe> probe,
             Optional<Epoch> awaitsFirstWrite) {
-        this(
-                sequence,
-                instance,
-                accepted,
-                postgres,
-                heldEpoch,
-                authority,
-                activity,
-                outcomes,
-                obstacle,
-                pledged,
-                ailment,
-                troubles,
-                appeal,
-                archive,
-                probe,
-                awaitsFirstWrite,
-                Optional.empty());
+        this(sequence, instance, accepted, postgres, heldEpoch, authority, activity, outcomes, obstacle, pledged, ailment, troubles, appeal, archive, probe, awaitsFirstWrite, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Without a probe, and not waiting for a first write. */

@@ -65,60 +65,6 @@ public sealed interface Assignment {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DeadlineWaiver> waiver)
             implements Assignment, AssignmentLeadBuilder.With {
 
-        /** With a write deadline. */
-        public Lead(
-                Epoch epoch,
-                boolean mayInitialize,
-                Optional<SystemIdentifier> system,
-                Optional<Lsn> notBefore,
-                Optional<Quorum> quorum,
-                Optional<OperationId> restored,
-                Optional<UpstreamSpec> upstream,
-                Optional<Timeline> timeline,
-                Optional<RecordedHistory> history,
-                Optional<SiteRecord> site,
-                Optional<Epoch> standbyEpoch) {
-            this(
-                    epoch,
-                    mayInitialize,
-                    system,
-                    notBefore,
-                    quorum,
-                    restored,
-                    upstream,
-                    timeline,
-                    history,
-                    site,
-                    standbyEpoch,
-                    Optional.empty());
-        }
-
-        /** One that replaces no standby leader. */
-        public Lead(
-                Epoch epoch,
-                boolean mayInitialize,
-                Optional<SystemIdentifier> system,
-                Optional<Lsn> notBefore,
-                Optional<Quorum> quorum,
-                Optional<OperationId> restored,
-                Optional<UpstreamSpec> upstream,
-                Optional<Timeline> timeline,
-                Optional<RecordedHistory> history,
-                Optional<SiteRecord> site) {
-            this(
-                    epoch,
-                    mayInitialize,
-                    system,
-                    notBefore,
-                    quorum,
-                    restored,
-                    upstream,
-                    timeline,
-                    history,
-                    site,
-                    Optional.empty());
-        }
-
         /** Without a recorded history. */
         public Lead(
                 Epoch epoch,
@@ -129,17 +75,7 @@ public sealed interface Assignment {
                 Optional<OperationId> restored,
                 Optional<UpstreamSpec> upstream,
                 Optional<Timeline> timeline) {
-            this(
-                    epoch,
-                    mayInitialize,
-                    system,
-                    notBefore,
-                    quorum,
-                    restored,
-                    upstream,
-                    timeline,
-                    Optional.empty(),
-                    Optional.empty());
+            this(epoch, mayInitialize, system, notBefore, quorum, restored, upstream, timeline, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
         }
 
         /** One whose promotion takes the next timeline number that its server knows to be free. */
@@ -221,72 +157,6 @@ public sealed interface Assignment {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> succeeds)
             implements Assignment, AssignmentFollowBuilder.With {
 
-        /** For a standby that is no successor. */
-        public Follow(
-                Epoch epoch,
-                InstanceId leader,
-                NodeAddress leaderAddress,
-                int leaderPort,
-                boolean leaderReady,
-                Optional<SystemIdentifier> system,
-                boolean quorum,
-                Optional<Relay> relay,
-                Optional<Relay> source,
-                Optional<SharedWal> shared,
-                Optional<Boolean> handover,
-                Optional<Boolean> unlessBack,
-                Optional<Boolean> counted,
-                Optional<RecordedHistory> history) {
-            this(
-                    epoch,
-                    leader,
-                    leaderAddress,
-                    leaderPort,
-                    leaderReady,
-                    system,
-                    quorum,
-                    relay,
-                    source,
-                    shared,
-                    handover,
-                    unlessBack,
-                    counted,
-                    history,
-                    Optional.empty());
-        }
-
-        /** Without a recorded history. */
-        public Follow(
-                Epoch epoch,
-                InstanceId leader,
-                NodeAddress leaderAddress,
-                int leaderPort,
-                boolean leaderReady,
-                Optional<SystemIdentifier> system,
-                boolean quorum,
-                Optional<Relay> relay,
-                Optional<Relay> source,
-                Optional<SharedWal> shared,
-                Optional<Boolean> handover,
-                Optional<Boolean> unlessBack,
-                Optional<Boolean> counted) {
-            this(
-                    epoch,
-                    leader,
-                    leaderAddress,
-                    leaderPort,
-                    leaderReady,
-                    system,
-                    quorum,
-                    relay,
-                    source,
-                    shared,
-                    handover,
-                    unlessBack,
-                    counted,
-                    Optional.empty());
-        }
-
         /** Follow a leader that waits for nobody. */
         public Follow(
                 Epoch epoch,
@@ -307,20 +177,7 @@ public sealed interface Assignment {
                 boolean leaderReady,
                 Optional<SystemIdentifier> system,
                 boolean quorum) {
-            this(
-                    epoch,
-                    leader,
-                    leaderAddress,
-                    leaderPort,
-                    leaderReady,
-                    system,
-                    quorum,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty());
+            this(epoch, leader, leaderAddress, leaderPort, leaderReady, system, quorum, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
         }
 
         /**

@@ -43,63 +43,6 @@ public record ParameterReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> overridden)
         implements ParameterReportBuilder.With {
 
-    /** Without the names of the overridden parameters. */
-    public ParameterReport(
-            Optional<String> declared,
-            SortedMap<String, String> pending,
-            List<String> held,
-            SortedMap<String, String> refused,
-            Optional<Integer> substitute,
-            Optional<List<String>> missing,
-            Optional<ContentsReport> contents,
-            Optional<List<String>> altered,
-            Optional<SlotReport> slots,
-            Optional<TlsReport> tls,
-            Optional<ServerVersion> installed) {
-        this(
-                declared,
-                pending,
-                held,
-                refused,
-                substitute,
-                missing,
-                contents,
-                altered,
-                slots,
-                tls,
-                installed,
-                Optional.empty());
-    }
-
-    /** Without the installed version. */
-    public ParameterReport(
-            Optional<String> declared,
-            SortedMap<String, String> pending,
-            List<String> held,
-            SortedMap<String, String> refused,
-            Optional<Integer> substitute,
-            Optional<List<String>> missing,
-            Optional<ContentsReport> contents,
-            Optional<List<String>> altered,
-            Optional<SlotReport> slots,
-            Optional<TlsReport> tls) {
-        this(declared, pending, held, refused, substitute, missing, contents, altered, slots, tls, Optional.empty());
-    }
-
-    /** Of a server without an issued certificate. */
-    public ParameterReport(
-            Optional<String> declared,
-            SortedMap<String, String> pending,
-            List<String> held,
-            SortedMap<String, String> refused,
-            Optional<Integer> substitute,
-            Optional<List<String>> missing,
-            Optional<ContentsReport> contents,
-            Optional<List<String>> altered,
-            Optional<SlotReport> slots) {
-        this(declared, pending, held, refused, substitute, missing, contents, altered, slots, Optional.empty());
-    }
-
     /** Of a server on which ALTER SYSTEM has set nothing. */
     public ParameterReport(
             Optional<String> declared,
@@ -109,7 +52,7 @@ public record ParameterReport(
             Optional<Integer> substitute,
             Optional<List<String>> missing,
             Optional<ContentsReport> contents) {
-        this(declared, pending, held, refused, substitute, missing, contents, Optional.empty(), Optional.empty());
+        this(declared, pending, held, refused, substitute, missing, contents, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** One that was never told of any. */

@@ -37,19 +37,6 @@ public record InstanceState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HostState> host)
         implements InstanceStateBuilder.With {
 
-    /** Without anything known of its host. */
-    public InstanceState(
-            InstanceSpec spec,
-            Membership membership,
-            Instant since,
-            Optional<String> ailment,
-            Optional<InstanceTask> task,
-            Optional<String> lastRebuild,
-            Optional<IntegrityState> integrity,
-            Optional<Instant> lastDiskStep) {
-        this(spec, membership, since, ailment, task, lastRebuild, integrity, lastDiskStep, Optional.empty());
-    }
-
     /** Without a rewind or clone on record. */
     public InstanceState(
             InstanceSpec spec,
@@ -57,7 +44,7 @@ public record InstanceState(
             Instant since,
             Optional<String> ailment,
             Optional<InstanceTask> task) {
-        this(spec, membership, since, ailment, task, Optional.empty(), Optional.empty(), Optional.empty());
+        this(spec, membership, since, ailment, task, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     public InstanceId id() {

@@ -32,19 +32,6 @@ public record SwitchoverStarted(
         candidates = List.copyOf(candidates);
     }
 
-    /** For any cause but a primary that accepts no new connections. */
-    public SwitchoverStarted(
-            OperationId operation,
-            Epoch epoch,
-            InstanceId from,
-            InstanceId to,
-            List<CandidateVerdict> candidates,
-            Optional<String> reason,
-            Optional<DecisionInputs> inputs,
-            Instant at) {
-        this(operation, epoch, from, to, candidates, reason, inputs, at, Optional.empty());
-    }
-
     /** Without recorded inputs. */
     public SwitchoverStarted(
             OperationId operation,
@@ -54,7 +41,7 @@ public record SwitchoverStarted(
             List<CandidateVerdict> candidates,
             Optional<String> reason,
             Instant at) {
-        this(operation, epoch, from, to, candidates, reason, Optional.empty(), at);
+        this(operation, epoch, from, to, candidates, reason, Optional.empty(), at, Optional.empty());
     }
 
     @Override

@@ -73,44 +73,6 @@ public record ClusterSettings(
         named = named.filter(all -> !all.isEmpty()).map(all -> Collections.unmodifiableSortedMap(new TreeMap<>(all)));
     }
 
-    /** Without named settings. */
-    public ClusterSettings(
-            Duration rto,
-            long rpoBytes,
-            String namespace,
-            int port,
-            int restPort,
-            Optional<Integer> majorVersion,
-            boolean checksums,
-            String encoding,
-            String locale,
-            SortedMap<String, String> parameters,
-            List<RoleSpec> roles,
-            List<DatabaseSpec> databases,
-            List<String> etcdEndpoints,
-            Optional<Periphery> periphery,
-            Optional<Interior> interior,
-            Optional<Boolean> safeguard) {
-        this(
-                rto,
-                rpoBytes,
-                namespace,
-                port,
-                restPort,
-                majorVersion,
-                checksums,
-                encoding,
-                locale,
-                parameters,
-                roles,
-                databases,
-                etcdEndpoints,
-                periphery,
-                interior,
-                safeguard,
-                Optional.empty());
-    }
-
     /** PostgreSQL alone. */
     public ClusterSettings(
             Duration rto,
@@ -126,23 +88,7 @@ public record ClusterSettings(
             List<RoleSpec> roles,
             List<DatabaseSpec> databases,
             List<String> etcdEndpoints) {
-        this(
-                rto,
-                rpoBytes,
-                namespace,
-                port,
-                restPort,
-                majorVersion,
-                checksums,
-                encoding,
-                locale,
-                parameters,
-                roles,
-                databases,
-                etcdEndpoints,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+        this(rto, rpoBytes, namespace, port, restPort, majorVersion, checksums, encoding, locale, parameters, roles, databases, etcdEndpoints, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** What runs around PostgreSQL. */
