@@ -4,38 +4,42 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A cluster's virtual address in etcd: a key that says which host has it. Calls block for at most {@code patience} each, and are made by one
+ * The key in etcd that says which host has a cluster's virtual IP. Each call blocks for at most its timeout. For one
  * thread at a time.
  */
 public interface AddressKey extends AutoCloseable {
 
-    /** How writing the key went. */
+    /** The result of writing the key. */
     enum Outcome {
         WRITTEN,
-        /** Another has written it, or taken a later epoch. */
+        /** Another instance has written it, or has acquired a later epoch. */
         REFUSED,
-        /** etcd did not answer: it may be written or not. */
+        /** etcd did not answer, so the write may or may not have happened. */
         SILENT
     }
 
     /**
-     * Sees to it that this node knows since when the key has not been written, for the day on which it needs that; to be called again and again.
+     * Watches the key, so that this node knows for how long it has not been written when it has to take the address
+     * over. Call it repeatedly.
      *
-     * @param quiet after how long without a word etcd is asked
+     * @param quiet for how long the watch may be silent before the key is read
      * @return when to call again
      */
     Duration follow(Duration quiet, Duration patience);
 
-    /** What the key says now, and since when; empty when etcd does not answer. */
+    /** Reads the key; empty if etcd does not answer. */
     Optional<AddressSight> look(Duration patience);
 
-    /** Writes the key if nobody has since it was {@code seen}, and this instance has taken the last epoch. */
+    /** Writes the key if it is unchanged since {@code seen}, and this instance has acquired the last epoch. */
     Outcome take(AddressRecord record, AddressSight seen, Duration patience);
 
-    /** Writes the key again if it still says {@code record}, and nobody has taken a later epoch. */
+    /** Writes the key again if it still holds {@code record}, and no later epoch has been acquired. */
     Outcome renew(AddressRecord record, Duration patience);
 
-    /** Deletes the key if it is still ours, so that the next need not wait. Best effort: it goes by itself. */
+    /**
+     * Deletes the key if this instance holds it, so that the successor need not wait. Best effort: otherwise its lease
+     * expires.
+     */
     void release(Duration patience);
 
     @Override

@@ -6,17 +6,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What the key of a cluster's virtual address says: {@code pg-test-2 5 2800}.
+ * The value of the key of a cluster's virtual IP, such as {@code pg-test-2 5 2800}.
  *
  * @param holder the name of the instance whose host has the address
- * @param epoch the one in which it leads
- * @param hold how long after it began to write this, the host may still have the address; in whole milliseconds
+ * @param epoch in which that instance is the primary
+ * @param hold for how long after the start of this write the host may keep the address; in whole milliseconds
  */
 public record AddressRecord(String holder, Epoch epoch, Duration hold) {
 
     private static final Pattern FORM = Pattern.compile("(\\S+) (0|[1-9][0-9]{0,17}) ([1-9][0-9]{0,8})");
 
-    /** Empty when somebody else has written there. */
+    /** Empty if the text has another format. */
     static Optional<AddressRecord> parse(String text) {
         var matcher = FORM.matcher(text);
         return matcher.matches()

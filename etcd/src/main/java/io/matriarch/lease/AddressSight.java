@@ -5,19 +5,21 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What one node has seen of the key of the virtual address. Its holder writes it again and again, so that others see by their own clocks
- * since when it has not.
+ * One node's observation of the key of the virtual IP. The holder keeps rewriting the key, so other nodes can measure
+ * on their own clocks for how long it has not.
  *
- * @param key absent when nobody has the address
- * @param revision of etcd's store, as of which that is known
- * @param sinceNanos when the key was first seen like that, by this node's monotonic clock
+ * @param key absent if no host has the address
+ * @param revision of etcd's store, at which the key was observed
+ * @param sinceNanos when this value was first observed, by this node's monotonic clock
  */
 public record AddressSight(Optional<Stored> key, long revision, long sinceNanos) {
 
-    /** Nobody knows when an agent that writes no {@link AddressRecord} lets go: its lease has to end, and the key with it. */
+    /**
+     * The hold time of a value that is no {@link AddressRecord}. It is unknown, so the key's lease has to expire first.
+     */
     private static final Duration UNKNOWN = Duration.ofDays(1);
 
-    /** What is known when {@code next} has been seen, too; word from etcd may come late, and in any order. */
+    /** Merges a further observation. Observations may arrive late and in any order. */
     AddressSight and(AddressSight next) {
         if (next.revision < revision) {
             return this;
@@ -25,7 +27,7 @@ public record AddressSight(Optional<Stored> key, long revision, long sinceNanos)
         return next.keyRevision() == keyRevision() ? new AddressSight(key, next.revision, sinceNanos) : next;
     }
 
-    /** What etcd compares an absent key with, too: 0. */
+    /** 0 for an absent key, as in etcd's comparisons. */
     long keyRevision() {
         return key.map(Stored::modRevision).orElse(0L);
     }

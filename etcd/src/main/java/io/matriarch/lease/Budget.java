@@ -3,7 +3,7 @@ package io.matriarch.lease;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 
-/** What is left of a caller's patience. */
+/** The time that is left of a caller's timeout. */
 record Budget(Ticker ticker, long endNanos) {
 
     static Budget of(Ticker ticker, Duration patience) {

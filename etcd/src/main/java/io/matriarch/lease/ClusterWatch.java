@@ -78,7 +78,7 @@ final class ClusterWatch implements LeaderWatch.Subscription {
         return reads;
     }
 
-    /** The keys whose change is told at once; that of the others waits for the next poll. */
+    /** The keys whose changes are reported at once. A change of the others waits for the next poll. */
     List<String> urgentKeys() {
         return List.of(keys.leader(), keys.epoch());
     }
@@ -97,7 +97,7 @@ final class ClusterWatch implements LeaderWatch.Subscription {
         }
     }
 
-    // A listener is foreign code; whatever it throws must not silence the watch.
+    // An exception from a listener must not end the watch.
     private void tell(LeaderKey key) {
         if (closed) {
             return;

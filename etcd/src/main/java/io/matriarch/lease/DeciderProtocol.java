@@ -125,7 +125,7 @@ public final class DeciderProtocol {
                                 : answer(reply).map(beat -> beat.remaining() > 0)));
     }
 
-    /** Gives the key up, with all that is bound to the lease. If that fails, the lease expires. */
+    /** Releases the key and all others that are bound to the lease. If that fails, the lease expires. */
     public static LeaseStep<Boolean> release(long leaseId) {
         return new LeaseStep.Revoke<>(
                 leaseId, reply -> new LeaseStep.Done<>(answer(reply).isPresent()));

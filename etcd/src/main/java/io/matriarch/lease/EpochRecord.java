@@ -5,16 +5,16 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What the epoch key says: {@code 5 pg-test-2}.
+ * The value of the epoch key, such as {@code 5 pg-test-2}.
  *
- * @param epoch the last one taken
- * @param takenBy the name of the instance that took it
+ * @param epoch the last one that was acquired
+ * @param takenBy the name of the instance that acquired it
  */
 public record EpochRecord(Epoch epoch, String takenBy) {
 
     private static final Pattern FORM = Pattern.compile("(0|[1-9][0-9]{0,17}) (\\S+)");
 
-    /** Empty when somebody else has written there. */
+    /** Empty if the text has another format. */
     public static Optional<EpochRecord> parse(String text) {
         var matcher = FORM.matcher(text);
         return matcher.matches()

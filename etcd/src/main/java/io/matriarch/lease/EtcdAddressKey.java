@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The key in a real etcd. It is bound to a lease that lasts as long as the address may, and is kept alive with each write. So it goes when its
- * cluster does; but nobody who has followed it waits for that, as etcd ends leases late, and prolongs them all when its own leader changes.
+ * {@link AddressKey} on a real etcd. The key is bound to a lease that lasts for the hold time and is renewed with each
+ * write, so it disappears with its cluster. A node that has watched the key does not wait for that: etcd expires leases
+ * late, and extends them all when it elects a leader.
  */
 public final class EtcdAddressKey implements AddressKey {
 
@@ -36,12 +37,12 @@ public final class EtcdAddressKey implements AddressKey {
      * Connects to nothing yet.
      *
      * @param endpoints URLs of etcd's members, tried in turn
-     * @param admission by what etcd lets this process in
+     * @param admission the credentials for etcd
      * @param namespace prefix of all clusters' keys, such as {@code /pg/}
      */
     public EtcdAddressKey(
             List<String> endpoints, EtcdAdmission admission, String namespace, InstanceId self, Ticker ticker) {
-        // No cluster has a dot in its name. Agents of before have their claims there, too.
+        // No cluster name contains a dot, so this cannot collide with a cluster's keys. Every release uses this key.
         this(
                 endpoints,
                 admission,
@@ -96,7 +97,7 @@ public final class EtcdAddressKey implements AddressKey {
         }
         var before = seen().map(AddressSight::keyRevision);
         var now = look(patience).map(AddressSight::keyRevision);
-        // What the stream should have said, and has not, is said by the next one.
+        // A stream that has ended or has missed a change is replaced.
         if (now.isPresent() && !(listens && now.equals(before))) {
             listen();
         }
@@ -156,7 +157,7 @@ public final class EtcdAddressKey implements AddressKey {
         stream = Optional.empty();
         var budget = Budget.of(ticker, patience);
         var ttl = Duration.ofSeconds(record.hold().plusMillis(999).toSeconds());
-        // A lease lasts for an hour, so attempts share one.
+        // A lease stays until its TTL ends, so repeated attempts share one.
         if (lease.isEmpty() || !ttl.equals(leaseTtl)) {
             if (!(channels.ask(budget, (channel, limit) -> EtcdCalls.grant(channel, ttl, limit))
                     instanceof EtcdReply.Answer<Long>(var leaseId))) {
@@ -175,7 +176,9 @@ public final class EtcdAddressKey implements AddressKey {
                 .orElse(Outcome.REFUSED);
     }
 
-    /** Whoever took a later epoch leads next: from then on no renewal lets the address stay longer. */
+    /**
+     * Compares the epoch key too: once a successor has acquired a later epoch, no renewal may keep the address here.
+     */
     private Outcome write(AddressRecord record, Condition condition, long leaseId, Budget budget) {
         var request = EtcdWire.request(new EtcdTransaction(
                 List.of(condition, new Condition.Says(epochKey, new EpochRecord(record.epoch(), self).text())),
@@ -201,7 +204,7 @@ public final class EtcdAddressKey implements AddressKey {
         };
     }
 
-    /** Some 300,000 writes a day would stay in etcd for ever, which compacts nothing by itself. */
+    /** etcd does not compact by default, and would keep some 300,000 of these writes a day for ever. */
     private void forget(long revision, Budget budget) {
         compaction
                 .due(revision, ticker.nanos())
@@ -209,7 +212,7 @@ public final class EtcdAddressKey implements AddressKey {
                 .ifPresent(old -> channels.ask(budget, (channel, limit) -> EtcdCalls.compact(channel, old, limit)));
     }
 
-    /** Whether it compacts etcd's history while it writes; it does until told otherwise. */
+    /** Whether to compact etcd's history while writing the key. The default is true. */
     public void compacts(boolean on) {
         compacts = on;
     }

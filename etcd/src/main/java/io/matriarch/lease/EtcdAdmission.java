@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** By what etcd lets this process in now. A certificate that is renewed in time is taken for the next connection; nothing has to be restarted. */
+/**
+ * The current credentials of this process for etcd. A renewed certificate is used for the next connection, without a
+ * restart.
+ */
 public final class EtcdAdmission {
 
     private final Optional<Supplier<EtcdAccess>> source;
@@ -29,7 +32,7 @@ public final class EtcdAdmission {
         this.source = Optional.of(source);
     }
 
-    /** From now on by that. */
+    /** Replaces the credentials for all later requests. */
     public void renew(EtcdAccess next) {
         access = next;
     }

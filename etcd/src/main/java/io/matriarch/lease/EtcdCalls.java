@@ -36,7 +36,7 @@ final class EtcdCalls {
                 .txn(request));
     }
 
-    /** Returns the id of a new lease. When the answer is lost the lease runs out by itself, bound to nothing. */
+    /** Returns the id of a new lease. If the response is lost, the lease expires unused. */
     static long grant(Channel channel, Duration ttl, Duration limit) {
         return LeaseGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS)
@@ -45,7 +45,7 @@ final class EtcdCalls {
                 .getID();
     }
 
-    /** Lets etcd forget what was before that revision; done as well when somebody else has seen to it. False if the user may not. */
+    /** Compacts the history before that revision, unless another client has. False if the user lacks the permission. */
     static boolean compact(Channel channel, long revision, Duration limit) {
         try {
             KVGrpc.newBlockingStub(channel)
@@ -66,7 +66,7 @@ final class EtcdCalls {
         return true;
     }
 
-    /** Empty where the user may not ask. */
+    /** Empty if the user lacks the permission. */
     static Optional<EtcdSpace> space(Channel channel, Duration limit) {
         try {
             var status = MaintenanceGrpc.newBlockingStub(channel)
@@ -95,8 +95,8 @@ final class EtcdCalls {
     /**
      * A keepalive, and a transaction sent in the same moment.
      *
-     * <p>The pair costs one round trip, and the transaction's read makes the keepalive worth more: a member of etcd that has
-     * been deposed as etcd's leader without knowing it may still answer keepalives, but not a linearizable read.
+     * <p>The pair costs one round trip, and the read confirms the keepalive: a member that has lost etcd's leadership
+     * without knowing it may still answer keepalives, but not a linearizable read.
      */
     static LeaseStep.Beat beat(Channel channel, long leaseId, TxnRequest request, Duration limit) {
         var keepAlive = keepAlive(channel, leaseId, limit);

@@ -24,11 +24,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to etcd: a gRPC channel to each member, the member that answered last being asked first.
+ * The connections to one etcd: a gRPC channel to each member. The member that answered last is asked first.
  *
- * <p>Every call has a deadline of its own, which gRPC keeps, so that nothing is left waiting when etcd is frozen. A channel
- * that failed is not used again: the next call makes a new one, because gRPC waits longer and longer before it reconnects (up
- * to two minutes) and takes a connection to a vanished host for a live one. All input and output runs on one daemon thread.
+ * <p>Every call has a gRPC deadline, so none hangs when etcd is frozen. A channel that has failed is replaced, because
+ * gRPC backs off for up to two minutes before it reconnects, and does not notice that a host has vanished. All I/O runs
+ * on one daemon thread.
  */
 final class EtcdChannels implements AutoCloseable {
 
@@ -62,8 +62,8 @@ final class EtcdChannels implements AutoCloseable {
     private volatile Members current;
 
     /**
-     * @param interceptors stand between us and etcd in every call, the first outermost; for tests that lose answers
-     * @throws IllegalArgumentException when there is no endpoint, or one is no URL of etcd's
+     * @param interceptors applied to every call, the first outermost; for tests that lose responses
+     * @throws IllegalArgumentException if there is no endpoint, or one is not a valid URL
      */
     EtcdChannels(List<String> endpoints, EtcdAdmission admission, ClientInterceptor... interceptors) {
         this.admission = admission;

@@ -8,11 +8,11 @@ import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which etcd keeps the leases of a cluster: the orchestrator's own setting wins over the inventory's group {@code etcd}, and
- * where neither names one it is expected on this machine.
+ * Which etcd a cluster uses: the orchestrator's setting, or else the inventory's group {@code etcd}, or else one on
+ * this machine.
  *
  * @param configured URLs of the orchestrator's setting; empty when it has none
- * @param access by what any of them lets its clients in
+ * @param access the configured credentials, for any of them
  * @param prepared the certificates from {@code matriarch prepare}, used unless {@code access} has its own
  */
 public record EtcdChoice(List<String> configured, EtcdAccess access, Optional<EtcdClientFiles> prepared) {
@@ -37,12 +37,12 @@ public record EtcdChoice(List<String> configured, EtcdAccess access, Optional<Et
         this(configured, access, Optional.empty());
     }
 
-    /** Of an etcd that talks to everybody. */
+    /** For an etcd without TLS or authentication. */
     public EtcdChoice(List<String> configured) {
         this(configured, EtcdAccess.OPEN);
     }
 
-    /** Whether nobody says where it is, so that it is taken to be on the same host. */
+    /** Whether no endpoint is configured or declared, so that etcd is assumed to run on this host. */
     public boolean isAssumed(List<String> declared) {
         return configured.isEmpty() && declared.isEmpty();
     }

@@ -16,15 +16,18 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLException;
 
-/** TLS to etcd: its certificate is verified, with the host's name or address in it, and ours is shown where there is one. */
+/**
+ * TLS to etcd. The server's certificate is verified against its name or address, and a client certificate is presented
+ * if there is one.
+ */
 final class EtcdEncryption {
 
     private EtcdEncryption() {}
 
     /**
-     * That a key belongs to its certificate only shows when etcd is spoken to.
+     * A key that does not match its certificate is detected only when a connection is made.
      *
-     * @throws IllegalArgumentException when a certificate or the key is none; quotes neither
+     * @throws IllegalArgumentException if a certificate or the key is invalid; the message quotes neither
      */
     static SslContext of(EtcdAccess access) {
         var context = GrpcSslContexts.forClient();

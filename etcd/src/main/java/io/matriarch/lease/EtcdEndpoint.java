@@ -7,8 +7,8 @@ import java.util.Optional;
 /**
  * Where one member of etcd listens for clients.
  *
- * @param encrypted whether by TLS
- * @param port 1 to 65535; 2379 by custom
+ * @param encrypted whether it uses TLS
+ * @param port 1 to 65535; usually 2379
  * @param tlsName what the member's certificate has to be valid for, if not the host
  */
 record EtcdEndpoint(boolean encrypted, String host, int port, Optional<String> tlsName) {

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** The leader key in a real etcd: carries out the steps of {@link LeaseProtocol}, each within what is left of the patience. */
+/** {@link LeaderLease} on a real etcd: runs the steps of {@link LeaseProtocol} within the caller's timeout. */
 public final class EtcdLeaderLease implements LeaderLease {
 
     private final Ticker ticker;
@@ -26,7 +26,7 @@ public final class EtcdLeaderLease implements LeaderLease {
      * Connects to nothing yet.
      *
      * @param endpoints URLs of etcd's members, tried in turn
-     * @param admission by what etcd lets this process in
+     * @param admission the credentials for etcd
      * @param namespace prefix of all clusters' keys, such as {@code /pg/}
      * @throws IllegalArgumentException when there is no endpoint, or one is not {@code http(s)://<host>:<port>}
      */
@@ -35,7 +35,7 @@ public final class EtcdLeaderLease implements LeaderLease {
         this(new EtcdChannels(endpoints, admission), namespace, self, ticker);
     }
 
-    /** With an etcd that talks to everybody. */
+    /** For an etcd without TLS or authentication. */
     public EtcdLeaderLease(List<String> endpoints, String namespace, InstanceId self, Ticker ticker) {
         this(endpoints, new EtcdAdmission(EtcdAccess.OPEN), namespace, self, ticker);
     }

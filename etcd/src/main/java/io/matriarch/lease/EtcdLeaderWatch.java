@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Leader keys in a real etcd. A listener is told from a virtual thread that it shares with those of other clusters: it must not block. */
+/**
+ * {@link LeaderWatch} on a real etcd. Listeners of several clusters are called from one virtual thread, so they must
+ * not block.
+ */
 public final class EtcdLeaderWatch implements LeaderWatch {
 
     private final EtcdChoice choice;

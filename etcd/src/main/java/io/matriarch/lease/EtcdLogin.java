@@ -21,8 +21,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user who logs in over one connection. etcd answers with a token, by which it knows him until it forgets it. It reckons long on a
- * password: whoever has no more time leaves the answer to the next.
+ * A password login on one connection. etcd answers with a token, which is valid until etcd drops it. Hashing the
+ * password is slow, so a login continues after its caller has timed out, and the next caller uses the result.
  */
 final class EtcdLogin {
 
@@ -33,7 +33,7 @@ final class EtcdLogin {
 
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Of an etcd that does not ask who somebody is; it may from some moment on. */
+    /** The token for an etcd that has authentication off. It may be turned on at any time. */
     private static final String NOBODY_ASKS = "";
 
     private final Channel channel;
@@ -57,7 +57,7 @@ final class EtcdLogin {
         }
     }
 
-    /** The connection for requests that say who asks. */
+    /** The channel with a token; logs in if necessary. */
     private Channel admitted(Budget budget) {
         return with(await(token(budget.ticker()), budget));
     }
@@ -96,22 +96,24 @@ final class EtcdLogin {
         }
     }
 
-    /** The same, with what is known now: etcd refuses what lacks a token. */
+    /** The channel with the current token, without waiting for a login. etcd refuses requests that lack one. */
     synchronized Channel asKnown() {
         return token == null || token.isCompletedExceptionally() ? channel : with(token.getNow(NOBODY_ASKS));
     }
 
-    /** Or waits for its next attempt. */
+    /** Whether a login is running, or waits for its next attempt. */
     synchronized boolean isUnderWay() {
         return token != null
                 && (!token.isDone() || !backoff.map(Budget::isSpent).orElse(true));
     }
 
     /**
-     * Whether etcd did not know who asked, and so has done nothing: it has forgotten the token, or wants one since a moment ago. Then it
-     * takes the name in a certificate for a user's, and mostly knows none of that name.
+     * Whether etcd has refused the request for lack of a valid token, and so has done nothing. Either it has dropped
+     * the token, or authentication has just been turned on. In that case it takes the certificate's common name for the
+     * user, and usually knows no such user.
      *
-     * @see <a href="https://github.com/etcd-io/etcd/blob/release-3.4/etcdserver/api/v3rpc/rpctypes/error.go">the errors of etcd's API</a>
+     * @see <a href="https://github.com/etcd-io/etcd/blob/release-3.4/etcdserver/api/v3rpc/rpctypes/error.go">the errors
+     *     of etcd's API</a>
      */
     private static boolean wasForgotten(String used, StatusRuntimeException refusal) {
         var status = refusal.getStatus();

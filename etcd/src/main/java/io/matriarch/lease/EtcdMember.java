@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The way to one member of etcd: a connection as long as it works. */
+/** The connection to one member of etcd. It is replaced after a failure. */
 final class EtcdMember {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdMember.class);
@@ -47,9 +47,9 @@ final class EtcdMember {
     private Optional<EtcdLogin> lastLogin = Optional.empty();
 
     /**
-     * One that was opened by {@code access}.
+     * A connection that was opened with {@code access}.
      *
-     * @param login where etcd wants one
+     * @param login present if the credentials have a user and a password
      */
     private record Connection(ManagedChannel channel, EtcdAccess access, Optional<EtcdLogin> login) {
 
@@ -81,7 +81,7 @@ final class EtcdMember {
         return Budget.of(budget.ticker(), Duration.ofNanos(Math.clamp(latencyNanos * 3 / 2, left / parts, left)));
     }
 
-    /** @throws StatusRuntimeException when it did not do what it was asked for, or nobody knows */
+    /** @throws StatusRuntimeException if the request has failed, or its outcome is unknown */
     <T> T ask(Budget budget, EtcdChannels.Call<T> call) {
         var isFirst = !hasAsked;
         var connection = connection();

@@ -17,7 +17,7 @@ public record EtcdSpace(long usedBytes, long revision, boolean noSpace) {
         return noSpace || usedBytes >= quotaBytes / 4;
     }
 
-    /** For people, from half of the quota on. */
+    /** A warning, from half of the quota on. */
     public Optional<String> warning(long quotaBytes) {
         if (noSpace) {
             return Optional.of("etcd has raised its " + NOSPACE

@@ -26,7 +26,7 @@ public record EtcdTransaction(List<Condition> when, List<Operation> then, List<O
      */
     public record Stored(String value, long modRevision, long leaseId) {}
 
-    /** Something about a key. */
+    /** A comparison of one key. */
     public sealed interface Condition {
         /**
          * The key was last written at that revision of the store.
@@ -39,16 +39,11 @@ public record EtcdTransaction(List<Condition> when, List<Operation> then, List<O
         record Says(String key, String value) implements Condition {}
     }
 
-    /** Something done to a key. */
+    /** An operation on keys. */
     public sealed interface Operation {
-        /** Reads it. */
         record Read(String key) implements Operation {}
 
-        /**
-         * Writes it.
-         *
-         * @param leaseId 0 when it is bound to none
-         */
+        /** @param leaseId 0 when it is bound to none */
         record Write(String key, String value, long leaseId) implements Operation {}
 
         /** Deletes every key that begins with {@code prefix}, which is not empty. */
@@ -56,7 +51,7 @@ public record EtcdTransaction(List<Condition> when, List<Operation> then, List<O
     }
 
     /**
-     * What came of it.
+     * The result of a transaction.
      *
      * @param succeeded whether {@link #then} was done
      * @param read for each {@link Operation.Read} that was done, in order; empty for a key that does not exist
@@ -68,7 +63,7 @@ public record EtcdTransaction(List<Condition> when, List<Operation> then, List<O
         }
     }
 
-    /** As it goes to etcd. */
+    /** The serialized request. */
     public byte[] bytes() {
         return EtcdWire.request(this).toByteArray();
     }

@@ -16,7 +16,7 @@ import io.matriarch.lease.EtcdTransaction.Operation;
 import io.matriarch.lease.EtcdTransaction.Stored;
 import java.util.Optional;
 
-/** Transactions as etcd speaks them. */
+/** Converts transactions to and from etcd's protobuf messages. */
 final class EtcdWire {
 
     private EtcdWire() {}

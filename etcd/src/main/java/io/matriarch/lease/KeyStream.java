@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of changes of some keys, from the moment it is opened. It does not mend itself: its owner
- * asks at every poll whether it lives, and opens another when not.
+ * A stream of changes of some keys, from the moment it is opened. It does not reconnect: its owner checks it at every
+ * poll, and opens another if it is dead.
  */
 final class KeyStream implements ClientResponseObserver<WatchRequest, WatchResponse> {
 
@@ -34,7 +34,7 @@ final class KeyStream implements ClientResponseObserver<WatchRequest, WatchRespo
         this.onChange = onChange;
     }
 
-    /** @param onChange called on etcd's own thread, must not block: when the watch begins, and at every change */
+    /** @param onChange called on the I/O thread when the watch begins and at every change; must not block */
     static KeyStream open(Channel channel, List<String> keys, Consumer<WatchResponse> onChange) {
         var stream = new KeyStream(channel, onChange);
         var requests = WatchGrpc.newStub(channel).watch(stream);
@@ -51,7 +51,7 @@ final class KeyStream implements ClientResponseObserver<WatchRequest, WatchRespo
         return (polled.equals(channel) && unanswered.get() == 0 && ++polls % POLLS_PER_QUESTION != 0) || question();
     }
 
-    /** Asks etcd whether it is still there; false when it has not answered the last questions. To be called now and then. */
+    /** Sends a progress request; false if the last ones are unanswered. To be called periodically. */
     boolean question() {
         if (requests == null || unanswered.getAndIncrement() >= EtcdCaller.Watch.MOST_UNANSWERED) {
             return false;

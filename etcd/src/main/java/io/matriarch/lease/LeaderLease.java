@@ -11,26 +11,32 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The agent's hold on etcd. Calls block for at most {@code patience} each and may be made from any thread. Time runs by the
- * caller: it notes its monotonic clock before each call, because a keepalive counts from when it was sent.
+ * An agent's access to the leader key and its cluster's other keys. Each call blocks for at most its timeout, and may
+ * be made from any thread. The caller reads its monotonic clock before each call, because a lease counts from when the
+ * keepalive was sent.
  */
 public interface LeaderLease extends AutoCloseable {
 
     /**
-     * Takes the leader key for {@code epoch}: one transaction that holds only while nobody has the key (or this instance has it
-     * already) and the epoch recorded in etcd is lower (or equal, when this instance was the one that recorded it).
+     * Acquires the leader key for {@code epoch} in one transaction. The key has to be free or held by this instance,
+     * and the epoch in etcd has to be lower, or equal and recorded by this instance.
      */
     default Acquisition acquire(Epoch epoch, Duration ttl, Duration patience) {
         return acquire(epoch, Claim.PLAIN, ttl, patience);
     }
 
-    /** The same in quorum mode: also records the standbys, and may take the key from an old leader whose standbys have pledged. */
+    /**
+     * The same in quorum mode: also records the synchronous standbys, and may take the key from an old primary whose
+     * standbys have detached.
+     */
     Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration patience);
 
     /** Calls of other protocols over the same connections; empty where there is no real etcd. */
     Optional<EtcdCaller> caller();
 
-    /** Records other standbys for the epoch that is held by {@code lease}, if the record is still the one that was seen. */
+    /**
+     * Records other synchronous standbys for the epoch of {@code lease}, if the record still has {@code seenRevision}.
+     */
     Recording recordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision, Duration patience);
 
     /**
@@ -40,37 +46,40 @@ public interface LeaderLease extends AutoCloseable {
      */
     boolean recordLag(LeaseHandle lease, boolean ahead, Duration patience);
 
-    /** Looks whether this instance still holds the key by {@code lease}, and refreshes it: how a restarted agent resumes. */
+    /** Checks that this instance still holds the key by {@code lease}, and renews it. For a restarted agent. */
     Renewal resume(LeaseHandle lease, Duration patience);
 
     /** One keepalive. */
     Renewal renew(LeaseHandle lease, Duration patience);
 
     /**
-     * One keepalive that also writes the keys anew, as they are. So whoever has decided a failover sees that this instance has led on since
-     * ({@link LeaderWatch.LeaderKey.Held#affirmedAt}).
+     * A keepalive that also rewrites the keys with their present values. A decider that has started a failover then
+     * sees that this instance has remained the primary ({@link LeaderWatch.LeaderKey.Held#affirmedAt}).
      */
     Renewal affirm(LeaseHandle lease, Duration patience);
 
     /**
-     * Gives the key back, if it is still ours, so that the next leader need not wait; also one that was taken by a former lease of which etcd
-     * did not answer.
+     * Releases the key if this instance holds it, so that the successor need not wait. That includes a key acquired by
+     * an earlier request whose response was lost.
      */
     Release release(LeaseHandle lease, Duration patience);
 
-    /** Publishes this member's key and, while leading, the cluster's keys. Best effort: false when etcd did not take it. */
+    /**
+     * Publishes this member's key and, on the primary, the cluster's keys. Best effort: false if etcd did not confirm
+     * it.
+     */
     boolean publish(Publication publication, Duration patience);
 
     /**
-     * What the cluster's keys say that agents show, by their names below its prefix, such as {@code members/pg-test-2}; absent when etcd does
-     * not answer.
+     * Reads published keys by their names below the cluster's prefix, such as {@code members/pg-test-2}; empty if etcd
+     * does not answer.
      */
     Optional<SortedMap<String, String>> shown(List<String> names, Duration patience);
 
-    /** How full etcd is; empty when it does not say. */
+    /** How full etcd is; empty if that is unknown. */
     Optional<EtcdSpace> space(Duration patience);
 
-    /** Lets etcd forget all history before that revision. Best effort. */
+    /** Compacts etcd's history before that revision. Best effort. */
     void compact(long revision, Duration patience);
 
     @Override
@@ -80,14 +89,18 @@ public interface LeaderLease extends AutoCloseable {
     record LeaseHandle(long leaseId, Epoch epoch) {}
 
     /**
-     * What goes with the key in quorum mode.
+     * The conditions and records that go with acquiring the key.
      *
-     * @param standbys whose acknowledgements count from the first write on; absent in durability mode async
-     * @param revokedAt the revision of the record of the old leader's standbys that the pledges were counted against
+     * @param standbys the synchronous standbys from the first write on; absent in async mode
+     * @param revokedAt the revision of the old primary's standby record against which the detached standbys were
+     *     counted
      * @param held the epoch of which enough of {@code standbys} have every acknowledged write already, if that is known
-     * @param again the claimant has held the key in this epoch, so a key of an earlier epoch is one that a backup of etcd has brought back
-     * @param standbyEpoch the epoch of a standby leader, from which the key may be taken; it may then not be taken after any later leader
-     * @param leastRecorded etcd has had this epoch on record, so a lower one shows that it has lost its data and cannot refuse a stale claim
+     * @param again the claimant has held the key in this epoch, so a key of an earlier epoch is one that a backup of
+     *     etcd has brought back
+     * @param standbyEpoch the epoch of a standby leader from which the key may be taken, provided that no later epoch
+     *     has been acquired
+     * @param leastRecorded etcd has had this epoch on record, so a lower one shows that it has lost its data and cannot
+     *     refuse a stale claim
      */
     record Claim(
             Optional<StandbySet> standbys,
@@ -101,18 +114,18 @@ public interface LeaderLease extends AutoCloseable {
             this(standbys, revokedAt, held, again, Optional.empty(), Epoch.NONE);
         }
 
-        /** For an epoch that etcd has not forgotten. */
+        /** For a first claim of its epoch. */
         public Claim(Optional<StandbySet> standbys, Optional<Long> revokedAt, Optional<Epoch> held) {
             this(standbys, revokedAt, held, false);
         }
-        /** Nobody's acknowledgement counts, and the key has to be free. */
+        /** Without synchronous standbys; the key has to be free. */
         public static final Claim PLAIN = new Claim(Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** How taking the key went. */
+    /** The result of acquiring the key. */
     sealed interface Acquisition {
         /**
-         * The key is ours, and this is what is recorded of the standbys.
+         * This instance holds the key; {@code standbys} is the stored standby record.
          *
          * @param etcdWasEmpty whether it had no epoch on record, and so could not have refused a stale one
          */
@@ -125,27 +138,29 @@ public interface LeaderLease extends AutoCloseable {
             }
         }
 
-        /** The old leader has had other standbys since the pledges were counted. */
+        /** The old primary's standby record has changed since the detached standbys were counted. */
         record OtherStandbys() implements Acquisition {}
 
-        /** Somebody else has it. */
+        /** Another instance holds the key. */
         record HeldBy(String holder) implements Acquisition {}
 
         /** A higher epoch, or the same by another instance, is recorded. */
         record StaleEpoch(Epoch recorded) implements Acquisition {}
 
-        /** etcd did not answer, or not clearly: the key may be ours, by {@code lease}, or not. */
+        /** etcd gave no usable response, so this instance may or may not hold the key by {@code lease}. */
         record Unknown(String why, Optional<LeaseHandle> lease) implements Acquisition {
-            /** It was not asked for yet. */
+            /** Before any request for the key was sent. */
             public Unknown(String why) {
                 this(why, Optional.empty());
             }
         }
     }
 
-    /** How a keepalive went. */
+    /** The result of a keepalive. */
     sealed interface Renewal {
-        /** The lease runs for {@code ttl} from when the call was made; and this is what is recorded of the standbys. */
+        /**
+         * The lease lasts for {@code ttl} from the start of the call; {@code standbys} is the stored standby record.
+         */
         record Renewed(Duration ttl, Optional<StoredStandbys> standbys) implements Renewal {
             /** With no standbys recorded. */
             public Renewed(Duration ttl) {
@@ -153,7 +168,7 @@ public interface LeaderLease extends AutoCloseable {
             }
         }
 
-        /** The lease has run out, or the key is another's. */
+        /** The lease has expired, or another instance holds the key. */
         record Lost(String why) implements Renewal {}
 
         /** The lease or the key is gone, and so is the record of its epoch: etcd was wiped, or restored from a backup. */
@@ -163,33 +178,33 @@ public interface LeaderLease extends AutoCloseable {
         record Unknown(String why) implements Renewal {}
     }
 
-    /** How recording other standbys went. */
+    /** The result of recording synchronous standbys. */
     sealed interface Recording {
         /** They are recorded. */
         record Recorded(StoredStandbys standbys) implements Recording {}
 
-        /** They are not: the key is another's or nobody's, or something else is recorded; this is. */
+        /** This instance does not hold the key, or the record has changed; {@code standbys} is the stored one. */
         record NotRecorded(Optional<StoredStandbys> standbys) implements Recording {}
 
         /** etcd did not answer: they may be recorded or not. */
         record Unknown(String why) implements Recording {}
     }
 
-    /** How giving the key back went. */
+    /** The result of releasing the key. */
     sealed interface Release {
-        /** The key is not ours any more, whether it was before or not. */
+        /** This instance does not hold the key, whether or not it did before. */
         record Released() implements Release {}
 
-        /** etcd did not answer: it will run out by itself. */
+        /** etcd did not answer; the lease will expire. */
         record Unknown(String why) implements Release {}
     }
 
     /**
-     * What an agent shows in etcd, in Patroni's layout.
+     * What an agent publishes in etcd, in Patroni's layout.
      *
      * @param member JSON for {@code members/<instance>}, kept by the member's own lease of {@code memberTtl}
-     * @param clusterKeys further keys below the cluster's prefix, such as status, history, config, initialize; written only
-     *     while {@code leader} still holds the leader key
+     * @param clusterKeys further keys below the cluster's prefix, such as status, history, config, initialize; written
+     *     only while {@code leader} still holds the leader key
      */
     record Publication(
             InstanceId instance,

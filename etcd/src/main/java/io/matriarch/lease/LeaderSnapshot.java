@@ -9,9 +9,9 @@ import java.util.Optional;
 /**
  * The leader key, the epoch key and the standbys' key as of one revision of etcd.
  *
- * @param leader absent when nobody holds the key
- * @param epoch absent when no epoch was ever taken
- * @param standbys absent when no leader ever counted acknowledgements
+ * @param leader absent if the key is free
+ * @param epoch absent if no epoch was ever acquired
+ * @param standbys absent if no primary ever had synchronous standbys
  * @param revision etcd's, of the whole store
  * @param ahead absent when no asynchronous primary has checked its replication lag
  */
@@ -39,14 +39,14 @@ public record LeaderSnapshot(
         return ahead.map(Stored::modRevision).orElse(0L);
     }
 
-    /** What the epoch key says: epoch 0 of nobody when it is absent, empty when it cannot be read. */
+    /** The epoch key: epoch 0 if it is absent, and empty if it cannot be parsed. */
     public Optional<EpochRecord> recorded() {
         return epoch.isEmpty()
                 ? Optional.of(new EpochRecord(Epoch.NONE, "nobody"))
                 : epoch.flatMap(stored -> EPOCHS.read(stored.value()));
     }
 
-    /** What etcd compares an absent key with, too: 0. */
+    /** 0 for an absent key, as in etcd's comparisons. */
     long leaderRevision() {
         return leader.map(Stored::modRevision).orElse(0L);
     }
@@ -59,7 +59,7 @@ public record LeaderSnapshot(
         return standbys.map(Stored::modRevision).orElse(0L);
     }
 
-    /** Whose acknowledgements the leader may count; empty when nobody's were ever recorded, or they cannot be read. */
+    /** The record of synchronous standbys; empty if there is none, or it cannot be parsed. */
     Optional<StoredStandbys> storedStandbys() {
         return standbys.flatMap(stored ->
                 STANDBYS.read(stored.value()).map(record -> new StoredStandbys(record, stored.modRevision())));

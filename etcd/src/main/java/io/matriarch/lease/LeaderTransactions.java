@@ -33,7 +33,7 @@ public final class LeaderTransactions {
         names = latest;
     }
 
-    /** What the keys that Patroni's tools read call the instance with that id. */
+    /** The instance's name in the keys that Patroni's tools read. */
     String shown(String instance) {
         return names.equals(MemberNames.NONE) ? instance : names.nameOf(InstanceId.parse(instance));
     }
@@ -44,7 +44,7 @@ public final class LeaderTransactions {
     }
 
     /**
-     * Takes leader and epoch, and records the standbys that go with them, if none of the three has been written since {@code seen};
+     * Writes the leader key, the epoch key and the standby record if none of the three has changed since {@code seen};
      * otherwise reads them.
      */
     EtcdTransaction take(LeaderSnapshot seen, EpochRecord record, Optional<StandbyRecord> standbys, long leaseId) {
@@ -116,7 +116,7 @@ public final class LeaderTransactions {
         return new EtcdTransaction(List.of(), List.of(new Operation.Write(key, value, leaseId)), List.of());
     }
 
-    /** What {@link #read}, or {@link #take} in vain, has read. */
+    /** The keys that {@link #read}, or a failed {@link #take}, has read. */
     public static LeaderSnapshot snapshot(EtcdTransaction.Answer answer) {
         return new LeaderSnapshot(
                 answer.read()
@@ -131,7 +131,7 @@ public final class LeaderTransactions {
                 answer.read().stream().skip(3).findFirst().flatMap(ahead -> ahead));
     }
 
-    /** A reply that begins with the keys of {@link #read}; silence if the cluster is in another etcd. */
+    /** Turns a reply that begins with the keys of {@link #read} into no answer if the cluster is in another etcd. */
     static EtcdReply<EtcdTransaction.Answer> unlessMoved(EtcdReply<EtcdTransaction.Answer> reply) {
         return reply instanceof EtcdReply.Answer<EtcdTransaction.Answer>(var answer)
                 ? snapshot(answer)

@@ -4,14 +4,16 @@ import io.matriarch.protocol.id.Epoch;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Who may take the leader key, and who still has it: pure, over what was read from etcd. */
+/**
+ * Which instance may acquire the leader key, and whether it still holds it. Pure functions of what was read from etcd.
+ */
 final class LeadershipRule {
 
     private LeadershipRule() {}
 
     /** Whether an instance may take the key for an epoch. */
     sealed interface Verdict {
-        /** It may, if nothing has changed since. */
+        /** It may, unless the keys have changed since they were read. */
         record MayTake() implements Verdict {}
 
         /** It may not: this is the answer. */
@@ -19,11 +21,11 @@ final class LeadershipRule {
     }
 
     /**
-     * The key must be nobody's or ours already, and the recorded epoch lower, or the same and taken by ourselves. After a revocation
-     * it may also be the old leader's, whose standbys have pledged; for as long as it has had no others since they were counted. Who has the
-     * key has changed that record itself.
+     * The key must be free or held by {@code self}, and the recorded epoch lower, or equal and acquired by {@code
+     * self}. The key may also be taken from an old primary whose standbys have detached, as long as its standby record
+     * is unchanged since they were counted. An instance that holds the key has changed that record itself.
      *
-     * @param revokedAt the revision of the record of standbys that the pledges were counted against
+     * @param revokedAt the revision of the standby record against which the detached standbys were counted
      */
     static Verdict mayTake(LeaderSnapshot seen, String self, Epoch epoch, Optional<Long> revokedAt) {
         if (seen.recorded().isEmpty()) {
@@ -60,7 +62,8 @@ final class LeadershipRule {
             return new Verdict.MayTake();
         }
         if (isBefore(seen, epoch) && claim.standbyEpoch().isPresent()) {
-            // A standby leader's key permits no write. Who has acquired it since may have been promoted.
+            // A standby leader's key permits no write, but an instance that has acquired it since may have been
+            // promoted.
             var last = seen.recorded().orElseThrow();
             return claim.standbyEpoch().get().isBefore(last.epoch())
                     ? new Verdict.MayNot(new LeaderLease.Acquisition.HeldBy(last.takenBy()))
@@ -78,8 +81,8 @@ final class LeadershipRule {
     }
 
     /**
-     * Who leads has bound the key to a lease: without one somebody else has written it, and it would stay for ever. That says nothing of
-     * whether the last leader still accepts writes, so nobody but that one may take the key back.
+     * A primary binds the key to a lease, so a key without one was written by hand and never expires. It does not show
+     * whether the last primary still accepts writes, so only that primary may take it back.
      */
     private static Verdict holderAmong(LeaderSnapshot seen, String self) {
         var holder = seen.leader();
@@ -94,8 +97,8 @@ final class LeadershipRule {
     }
 
     /**
-     * Whether somebody has deleted or overwritten the key of a leader whose lease runs, and nobody has led since: a leader gives the key back
-     * with its lease, and who takes it from one records a later epoch.
+     * Whether the key of a primary with a live lease was deleted or overwritten by hand, and no other instance has been
+     * primary since. A primary releases the key by revoking its lease, and a successor records a later epoch.
      */
     static boolean isDeleted(LeaderSnapshot seen, String self, Epoch epoch) {
         var isNobodys = seen.leader().filter(key -> key.leaseId() != 0).isEmpty();
@@ -107,9 +110,9 @@ final class LeadershipRule {
     }
 
     /**
-     * How a keepalive went, judged by what the leader and epoch key said in the same round.
+     * The result of a keepalive, judged by the leader key and the epoch key that were read with it.
      *
-     * @param remaining the lease's time to live as of the keepalive, in seconds; 0 or less when it has run out
+     * @param remaining the lease's time to live in seconds; 0 or less if it has expired
      */
     static LeaderLease.Renewal renewal(
             LeaderSnapshot seen, String self, LeaderLease.LeaseHandle lease, long remaining) {
@@ -138,7 +141,10 @@ final class LeadershipRule {
         return new LeaderLease.Renewal.Renewed(Duration.ofSeconds(remaining), seen.storedStandbys());
     }
 
-    /** What the watch says of it. A key without a lease was written by hand: then nobody but who took the last epoch has led. */
+    /**
+     * What a watch reports. A key without a lease was written by hand, so the instance that acquired the last epoch
+     * counts as its holder.
+     */
     static LeaderWatch.LeaderKey observed(LeaderSnapshot seen) {
         var recorded = seen.recorded();
         if (recorded.isEmpty()) {

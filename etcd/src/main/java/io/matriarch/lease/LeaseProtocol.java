@@ -26,15 +26,15 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * What one agent says to etcd, step by step, and what it makes of the replies. Knows no transport and no clock. Remembers only
- * the leases it has to spare and what it has published.
+ * One agent's requests to etcd, step by step, and the meaning of the replies. It knows no transport and no clock, and
+ * remembers only its spare leases and what it has published.
  *
- * <p>A call costs: acquire a read, a grant and a transaction; renew one round trip (a keepalive and a read of the keys beside
- * it); release one (ending the lease removes the key, and only a key that is still bound to it).
+ * <p>Acquiring costs a read, a grant and a transaction. Renewing costs one round trip: a keepalive and a read.
+ * Releasing costs one too, because revoking the lease deletes the key if it is still bound to it.
  */
 public final class LeaseProtocol {
 
-    /** How often acquire tries again after the keys have changed under its hands. */
+    /** How often acquire tries while the keys are modified concurrently. */
     private static final int ROUNDS = 3;
 
     private final String self;
@@ -80,7 +80,8 @@ public final class LeaseProtocol {
 
     private LeaseStep<Acquisition> take(LeaderSnapshot seen, LeaseHandle lease, Claim claim, int round) {
         var record = new EpochRecord(lease.epoch(), self);
-        // Taken anew in the same epoch, the record stays: PostgreSQL may be on the way from one set to another.
+        // The record stays if the key is acquired again in the same epoch: PostgreSQL may be changing from one set to
+        // another.
         var standbys = seen.recorded().filter(record::equals).isPresent()
                 ? Optional.<StandbyRecord>empty()
                 : claim.standbys()
@@ -141,7 +142,7 @@ public final class LeaseProtocol {
 
     private LeaseStep<Acquisition> takeAgain(LeaderSnapshot seen, LeaseHandle lease, Claim claim, int round) {
         if (seen.isLedBy(self, lease.leaseId())) {
-            // One member had done it and could not say so; another was asked again.
+            // One member of etcd committed the request but its response was lost, and the retry went to another.
             return end(new Acquisition.Taken(lease, seen.storedStandbys()));
         }
         if (LeadershipRule.mayTake(seen, self, lease.epoch(), claim)
@@ -158,14 +159,17 @@ public final class LeaseProtocol {
 
     private LeaseStep<Acquisition> end(Acquisition acquisition) {
         return switch (acquisition) {
-            // After a silence the key may hang on a spare lease, and etcd does not answer anyway.
+            // After an unknown outcome the key may be bound to a spare lease, and etcd is not answering anyway.
             case Acquisition.Unknown unknown -> new Done<>(unknown);
             case Acquisition.Taken _, Acquisition.HeldBy _, Acquisition.OtherStandbys _, Acquisition.StaleEpoch _ ->
                 revokeSpares(acquisition, _ -> acquisition);
         };
     }
 
-    /** Ends with {@code result}, or with what {@code silence} makes of the reason why one could not be revoked. */
+    /**
+     * Revokes the spare leases and ends with {@code result}. If etcd does not answer, {@code silence} makes the result
+     * from the reason.
+     */
     private <R> LeaseStep<R> revokeSpares(R result, Function<String, R> silence) {
         var spare = spares.next();
         if (spare.isEmpty()) {
@@ -211,7 +215,7 @@ public final class LeaseProtocol {
                 && seen.recorded().filter(ours::equals).isPresent();
     }
 
-    /** Unless another has taken the key meanwhile. */
+    /** Rewrites the keys, unless another instance has acquired them meanwhile. */
     private LeaseStep<Renewal> put(LeaderSnapshot seen, LeaseHandle lease, long remaining) {
         var request = transactions.take(seen, new EpochRecord(lease.epoch(), self), Optional.empty(), lease.leaseId());
         return new Transact<>(
@@ -245,7 +249,7 @@ public final class LeaseProtocol {
         if (answer.succeeded()) {
             return new Recording.Recorded(new StoredStandbys(next, answer.revision()));
         }
-        // One member of etcd may have done it and not been able to say so, and another was asked again.
+        // One member of etcd may have committed the request before the retry went to another.
         var there = LeaderTransactions.snapshot(answer).storedStandbys();
         return there.filter(stored -> stored.record().equals(next))
                 .<Recording>map(Recording.Recorded::new)

@@ -4,19 +4,19 @@ import java.time.Duration;
 import java.util.function.Function;
 
 /**
- * What to do next on the way to a result: a request to etcd, and what its reply leads to. Whoever carries out the request may
- * block for it or not, and decides how long to wait.
+ * The next step of a protocol: a request to etcd, and a function from its reply to the following step. The executor
+ * decides whether to block, and for how long.
  */
 public sealed interface LeaseStep<R> {
 
-    /** Nothing is left to be asked. */
+    /** The protocol has ended. */
     record Done<R>(R result) implements LeaseStep<R> {}
 
     /** Carry out a transaction. It may reach etcd more than once. */
     record Transact<R>(EtcdTransaction transaction, Function<EtcdReply<EtcdTransaction.Answer>, LeaseStep<R>> then)
             implements LeaseStep<R> {}
 
-    /** Grant a lease of whole seconds, and reply with its id. When the reply is lost it runs out by itself, bound to nothing. */
+    /** Grant a lease of whole seconds, and reply with its id. If the reply is lost, the lease expires unused. */
     record Grant<R>(Duration ttl, Function<EtcdReply<Long>, LeaseStep<R>> then) implements LeaseStep<R> {}
 
     /** Keep a lease alive, and read in the same moment. */
@@ -27,7 +27,7 @@ public sealed interface LeaseStep<R> {
     record Revoke<R>(long leaseId, Function<EtcdReply<Boolean>, LeaseStep<R>> then) implements LeaseStep<R> {}
 
     /**
-     * What a keepalive and its read brought.
+     * The result of a keepalive and its read.
      *
      * @param remaining seconds; 0 or less when the lease does not exist
      */

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * What an agent shows of itself and, while leading, of its cluster. Writes only what is not there yet: each write is a flush to
- * disk on every member of etcd and stays in its history until that is compacted. For one publication at a time.
+ * Publishes an agent's member key and, on the primary, the cluster's keys. It writes only changes, because each write
+ * is a disk flush on every member of etcd and stays in its history until a compaction. For one publication at a time.
  */
 final class MemberKey {
 
@@ -70,7 +70,7 @@ final class MemberKey {
     }
 
     private LeaseStep<Boolean> revokeAndPublishCluster(Optional<MemberLease> earlier, Publication publication) {
-        // Best effort: it would run out by itself.
+        // Best effort: otherwise the old lease expires.
         return earlier.<LeaseStep<Boolean>>map(
                         old -> new LeaseStep.Revoke<>(old.id(), _ -> publishCluster(publication)))
                 .orElseGet(() -> publishCluster(publication));
@@ -82,7 +82,7 @@ final class MemberKey {
 
     private LeaseStep<Boolean> publishCluster(Publication publication) {
         if (!writtenAs.equals(publication.leader())) {
-            // Another leadership: somebody else may have written in between.
+            // Another primary may have written these keys in between.
             writtenAs = publication.leader();
             written = new TreeMap<>();
         }

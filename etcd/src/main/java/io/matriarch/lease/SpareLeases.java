@@ -3,10 +3,7 @@ package io.matriarch.lease;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingDeque;
 
-/**
- * Leases that were granted and are not in use, to be revoked when etcd answers again. Few: what does not fit runs out by
- * itself.
- */
+/** Unused leases, to be revoked when etcd answers again. Only a few are kept; the others expire. */
 final class SpareLeases {
 
     private static final int MOST = 8;

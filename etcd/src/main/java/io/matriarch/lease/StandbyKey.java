@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What the key {@code sync} says: Patroni's fields (leader, sync_standby and quorum, the number of others that a candidate has to
- * hear besides itself), which the tools for it read, and ours, which decide: epoch, acknowledgements and the sets that may still be
- * in force.
+ * The value of the key {@code sync}. Patroni's tools read its fields leader, sync_standby and quorum (how many other
+ * members a candidate has to hear from). Decisions use only Matriarch's fields: epoch, acknowledgements, and the former
+ * sets that may still be in force.
  */
 public final class StandbyKey {
 
@@ -51,7 +51,7 @@ public final class StandbyKey {
         node.put("acknowledgements", set.acknowledgements());
     }
 
-    /** Empty when somebody else has written there. */
+    /** Empty if the text has another format. */
     public static Optional<StandbyRecord> parse(String text) {
         try {
             var root = JSON.readTree(text);

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches of one etcd that share a thread, a transaction for each poll and a stream of changes. What is told always comes from a linearizable
- * read; the stream only says whose keys to read before the next poll is due. So an event that is lost, late or compacted away costs a second at
- * most. The group ends with its last watch.
+ * Watches of one etcd that share a thread, a transaction for each poll and a stream of changes. Listeners only get the
+ * results of linearizable reads; the stream says which keys to read before the next poll. So an event that is lost,
+ * late or compacted away costs a second at most. The group ends with its last watch.
  */
 final class WatchGroup {
 
@@ -77,7 +77,8 @@ final class WatchGroup {
                     keepStream(present);
                 }
                 if (due.size() == present.size()) {
-                    // No pause after a read that timed out: the next one has to tell of the silence.
+                    // No pause after a read that timed out, because the next one has to report that etcd is
+                    // unreachable.
                     pollNanos = (answered ? ticker.nanos() : began) + WatchRule.POLL.toNanos();
                 }
                 if (wakeups.tryAcquire(pollNanos - ticker.nanos(), TimeUnit.NANOSECONDS)) {

@@ -7,24 +7,24 @@ import io.matriarch.lease.LeaderWatch.LeaderKey;
 import java.time.Duration;
 import java.util.Optional;
 
-/** When a watch looks, and what it tells of what it sees: pure. */
+/** When a watch polls, and what it reports to its listener. Pure. */
 public final class WatchRule {
 
-    /** How long after one look the next is due, unless something has changed. */
+    /** The time between two polls, unless a key changes. */
     public static final Duration POLL = Duration.ofSeconds(1);
 
-    /** How long a look may take. */
+    /** The timeout of a poll. */
     public static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    /** From when on silence is told. */
+    /** After this time without an answer, etcd is reported as unreachable. */
     public static final Duration SILENCE = Duration.ofSeconds(2);
 
     private WatchRule() {}
 
     /**
-     * What the listener is told after a look; empty for nothing.
+     * What to report after a poll, if anything.
      *
-     * @param sinceAnswerNanos how long ago etcd last answered a look before this one
+     * @param sinceAnswerNanos the time since etcd last answered an earlier poll
      */
     public static Optional<LeaderKey> told(EtcdReply<EtcdTransaction.Answer> reply, long sinceAnswerNanos) {
         return switch (reply) {

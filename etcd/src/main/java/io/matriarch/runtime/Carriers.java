@@ -1,20 +1,20 @@
 package io.matriarch.runtime;
 
 /**
- * The threads that carry virtual ones. The JDK has as many as there are processors, and one is lost for as long as a virtual thread waits
- * while a class is being initialized. On a host with two processors two such waits let all other virtual threads stand still, also the
- * one that both wait for, and then every thread that wants its lock: a server that has just started says and does nothing any more.
+ * The carrier threads of virtual threads. The JDK has one for each processor, and a virtual thread that waits for the
+ * initialization of a class blocks its carrier. With two processors, two such waits stop all virtual threads, including
+ * the one that initializes the class, so a starting server deadlocks.
  */
 public final class Carriers {
 
     private static final String NUMBER = "jdk.virtualThreadScheduler.parallelism";
 
-    /** Far more than wait for classes at once; one that is not needed is not started. */
+    /** Far more than can wait for classes at once. Carriers are started only when needed. */
     private static final int ENOUGH = 64;
 
     private Carriers() {}
 
-    /** Sees to it that there are enough, unless somebody has said how many. Before the first virtual thread; later it has no effect. */
+    /** Raises the number of carriers, unless it is configured. Has no effect after the first virtual thread. */
     public static void provide() {
         // Platform threads poll the sockets. A virtual one has to be woken before it wakes the one that waits.
         System.getProperties().putIfAbsent("jdk.pollerMode", "1");

@@ -3,13 +3,13 @@ package io.matriarch.runtime;
 import java.time.Duration;
 
 /**
- * A moment by which something has to be over, on a monotonic clock.
+ * A deadline on a monotonic clock.
  *
  * @param atNanos the moment, as {@link Ticker#nanos} counts
  */
 public record Deadline(Ticker ticker, long atNanos) {
 
-    /** The moment {@code patience} from now. */
+    /** The deadline that is this long from now. */
     public static Deadline in(Duration patience, Ticker ticker) {
         return new Deadline(ticker, ticker.nanos() + patience.toNanos());
     }

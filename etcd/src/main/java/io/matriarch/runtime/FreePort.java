@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * Ports for servers that may listen anywhere. They lie below those that the kernel gives to outgoing connections: one of these could be
- * gone again before the server listens, or while it is being restarted.
+ * Finds ports for servers that may listen on any. They lie below the kernel's ephemeral range, where an outgoing
+ * connection could take the port before the server listens or while it restarts.
  */
 public final class FreePort {
 
@@ -26,7 +26,10 @@ public final class FreePort {
 
     private FreePort() {}
 
-    /** One on which nobody listens on any of these addresses, and that this process has not been given before; empty when there is none. */
+    /**
+     * A port that is free on all these addresses, and that this process has not been given before; empty if there is
+     * none.
+     */
     public static Optional<Integer> on(List<String> addresses) {
         return IntStream.range(0, COUNT)
                 .map(_ -> FIRST + NEXT.getAndIncrement() % COUNT)

@@ -2,14 +2,13 @@ package io.matriarch.runtime;
 
 import java.time.Duration;
 
-/** Waiting, for adapters that have to poll what cannot call them: a process, a server that starts. */
+/** Waiting, for adapters that have to poll a process or a starting server. */
 @FunctionalInterface
 public interface Pause {
 
     /** Returns after {@code duration}, or earlier when the thread is interrupted. */
     void pause(Duration duration) throws InterruptedException;
 
-    /** Real time passes. */
     static Pause real() {
         return Thread::sleep;
     }

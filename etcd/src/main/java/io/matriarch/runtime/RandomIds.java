@@ -4,7 +4,7 @@ import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.OperationId;
 import java.util.UUID;
 
-/** Operation ids nobody has given before, by chance large enough. */
+/** Operation ids that are random UUIDs. */
 public final class RandomIds implements IdGenerator {
 
     @Override

@@ -2,7 +2,7 @@ package io.matriarch.runtime;
 
 import java.security.SecureRandom;
 
-/** Chance that nobody can guess: for passwords. */
+/** The random source for passwords. */
 public final class SecureChance {
 
     private SecureChance() {}

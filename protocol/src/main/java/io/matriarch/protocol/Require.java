@@ -1,6 +1,6 @@
 package io.matriarch.protocol;
 
-/** Checks of compact constructors: what must hold for ever, said in one sentence. */
+/** Checks of invariants in compact constructors. */
 public final class Require {
 
     private Require() {}

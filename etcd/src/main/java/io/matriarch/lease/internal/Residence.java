@@ -5,8 +5,8 @@ import io.matriarch.lease.LeaderSnapshot;
 import java.util.Optional;
 
 /**
- * Whether a cluster is in an etcd, according to its epoch key there. No release can parse {@link Invited} or {@link Sealed} as an epoch, so
- * nobody acquires the leader key beside them.
+ * Whether a cluster is in an etcd, according to its epoch key there. No release can parse {@link Invited} or {@link
+ * Sealed} as an epoch, so no agent acquires the leader key while the epoch key has such a value.
  */
 public sealed interface Residence {
 

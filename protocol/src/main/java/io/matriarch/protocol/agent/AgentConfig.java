@@ -17,8 +17,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All that an agent has to know besides what it is told to do. Kept on the node in a file of mode 0600, so that an agent
- * without an orchestrator can go on; replaced by {@link ToAgent.Configure}.
+ * All that an agent has to know besides its assignment. It is kept on the node in a file of mode 0600, so that the
+ * agent can run without an orchestrator, and is replaced by {@link ToAgent.Configure}.
  *
  * @param baseDirectory everything of this instance lies under {@code <base>/<instance>}
  * @param binDirectory PostgreSQL's programs; found when absent
@@ -26,14 +26,16 @@ import java.util.TreeMap;
  * @param members all instances of the cluster, this one included
  * @param postgresPassword of the superuser {@code postgres}
  * @param replicationPassword of the role {@code replicator}, by which members stream and rewind
- * @param rolePasswords of declared roles, and of those that programs around PostgreSQL log in as
- * @param backupSecrets what opens the repository of backups, where that needs anything
- * @param baselines SQL that databases begin with, where there is any
- * @param former the system of the cluster that had this name before, whose data were deleted: backups of it may be left
- * @param paused whether no failover is decided for now; absent where nobody says so
- * @param etcdAccess by what etcd lets its clients in; absent where it talks to everybody
+ * @param rolePasswords of the declared roles, and of those that sidecars log in as
+ * @param backupSecrets for the backup repository, if it needs any
+ * @param baselines the SQL that initializes new databases, if any
+ * @param former the system identifier of an earlier cluster of this name, whose data were deleted but whose backups may
+ *     remain
+ * @param paused whether automatic failover is paused; absent if it is not stated
+ * @param etcdAccess the credentials for etcd; absent if it needs none
  * @param handsOff true while the agent is to start and reconfigure nothing; absent otherwise
- * @param issuedAt when the orchestrator issued it, by which a journal that is older than this file is recognized; absent in files of earlier releases
+ * @param issuedAt when the orchestrator issued it, by which a journal that is older than this file is recognized;
+ *     absent in files of earlier releases
  * @param tls absent where the cluster uses no issued certificates
  * @param passwordChange absent where the system passwords were never rotated
  * @param patroni absent unless the inventory declares credentials for the REST API
@@ -70,7 +72,7 @@ public record AgentConfig(
         baselines = baselines.map(all -> Collections.unmodifiableSortedMap(new TreeMap<>(all)));
     }
 
-    /** By how much this instance applies WAL later than it gets it; empty where it does so at once. */
+    /** This instance's replay delay; empty if it has none. */
     public Optional<Duration> delay() {
         return Member.delay(instance, members, settings);
     }
@@ -116,7 +118,7 @@ public record AgentConfig(
         this(instance, address, baseDirectory, binDirectory, etcdEndpoints, lease, settings, members, postgresPassword, replicationPassword, rolePasswords, backupSecrets, baselines, former, paused, etcdAccess, handsOff, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** Outside a pause with hands off. */
+    /** Without a hands-off pause. */
     public AgentConfig(
             InstanceId instance,
             NodeAddress address,

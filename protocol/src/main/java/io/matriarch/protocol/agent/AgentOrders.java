@@ -17,7 +17,7 @@ public record AgentOrders(
         SortedMap<InstanceId, ToAgent.Perform> tasks,
         long reportsRequested) {
 
-    /** Nobody has been told anything. */
+    /** No orders. */
     public static final AgentOrders NONE = new AgentOrders(new TreeMap<>(), new TreeMap<>(), 0);
 
     public AgentOrders {

@@ -22,24 +22,30 @@ import java.util.Optional;
  * @param accepted the highest epoch the agent has accepted
  * @param postgres the server
  * @param heldEpoch set while the agent holds the leader key, and for which epoch
- * @param authority what is left of its lease; once that has run out, how long standbys or failsafe acknowledgements let it accept writes
- * @param activity long work under way
- * @param outcomes the last works that were performed, newest last
- * @param pledged set while it is certain that the server acknowledges nothing to a primary of a lower epoch than this, and never
- *     will: the epoch is on disk, the server receives from nobody or does not run, and its position is what it has had since
- * @param obstacle why the agent is not what it was assigned to be, when it knows
- * @param ailment what is wrong with a server that runs and answers
- * @param troubles what is wrong with the programs around it, for people
- * @param appeal as a leader that cannot renew its lease, what it asks the other members; as one of them, what it has consented to
- * @param archive its repository of backups, once it was looked at
+ * @param authority the time until its write deadline: what is left of its lease, or of an extension by standbys or
+ *     failsafe acknowledgements
+ * @param activity the long-running work in progress
+ * @param outcomes of the last tasks, newest last
+ * @param pledged set while the server is certain never to acknowledge WAL to a primary of a lower epoch: this epoch is
+ *     persisted, the server is stopped or has no WAL receiver, and its position has not changed since
+ * @param obstacle why the agent has not reached its assignment, if it knows
+ * @param ailment the health condition of a server that runs and answers
+ * @param troubles the messages of its conditions, such as failing sidecars
+ * @param appeal the failsafe request that it makes as a primary without a lease, or that it has acknowledged as a
+ *     standby
+ * @param archive its backup repository, once that has been read
  * @param probe on a synchronous standby that receives nothing, whether the primary's host answers
  * @param awaitsFirstWrite on a primary, its epoch as long as no heartbeat write has been acknowledged in it
- * @param newerConfiguration added by the orchestrator, never by an agent: what it found on a host of this cluster when it connected
+ * @param newerConfiguration added by the orchestrator, never by an agent: what it found on a host of this cluster when
+ *     it connected
  * @param storage damaged WAL, rewinds and clones; absent if there are none
  * @param clients only in the reports to an orchestrator
- * @param onlyMember true while the primary may run without a write deadline because it knows of no other member; absent otherwise
- * @param conditions the {@code troubles} with their codes; absent if there are none. Read them with {@link Condition#in}
- * @param lagging on a primary that is not strict, the standbys that must not be synchronous: they do not keep up, or have not for long enough
+ * @param onlyMember true while the primary may run without a write deadline because it knows of no other member; absent
+ *     otherwise
+ * @param conditions the {@code troubles} with their codes; absent if there are none. Read them with {@link
+ *     Condition#in}
+ * @param lagging on a primary that is not strict, the standbys that must not be synchronous: they do not keep up, or
+ *     have not for long enough
  */
 @Withers
 @OnClockCorrection(OnClockCorrection.Rule.STAYS)
@@ -252,29 +258,29 @@ public record AgentReport(
         return lagging.filter(all -> all.contains(standby)).isPresent();
     }
 
-    /** What a server suffers from that runs and answers. */
+    /** A health condition of a server that runs and answers. */
     public enum Ailment {
-        /** Commits do not return although nobody but the local disk is waited for. */
+        /** Commits do not return although they wait only for the local disk. */
         COMMITS_HANG("commits are stalled", "commits hang"),
         /** Too few standbys acknowledge. */
         COMMITS_WAIT("commits are waiting for synchronous standbys", "commits wait for standbys"),
         /** A standby receives WAL and does not apply it. */
         REPLAY_STANDS_STILL("WAL replay is stalled", "replay stands still"),
-        /** The next WAL may not find room any more. */
+        /** The next WAL segment may not fit on the disk. */
         WAL_DISK_FULL("the WAL disk is almost full", "the disk of its WAL is as good as full"),
         /** Tables cannot grow, or soon cannot. */
         DATA_DISK_FULL("the data disk is almost full", "the disk of its data is as good as full"),
-        /** Ordinary clients are refused; who is connected goes on. */
+        /** Ordinary clients are refused; existing sessions continue. */
         CONNECTIONS_EXHAUSTED(
                 "no connection slots are left for clients (max_connections)", "no connection is left for clients"),
-        /** There is time to do something about it. */
+        /** An early warning; writes still succeed. */
         DISK_NEARLY_FULL("free disk space is low", "its disk is nearly full"),
-        /** What a standby shows is old, whatever it receives. */
+        /** A standby's replay is far behind, although it may receive WAL. */
         FAR_BEHIND("replay lag exceeds 10 minutes", "is more than 10 minutes behind"),
-        /** A standby that could not take the leader key. */
+        /** A standby that could not acquire the leader key. */
         OUT_OF_REACH_OF_ETCD(
                 "cannot reach etcd, so it cannot be promoted", "does not reach etcd, and so could not lead"),
-        /** Its lease has run out, and others vouch for it. */
+        /** The primary's lease has expired, and the other members extend its write deadline. */
         WITHOUT_ETCD(
                 "running without etcd: the other members confirm that there is no other primary",
                 "goes on without etcd: the others confirm that nobody else leads"),
@@ -302,13 +308,13 @@ public record AgentReport(
             return words.equals(recorded) || formerWords.contains(recorded);
         }
 
-        /** For people. */
+        /** The text in messages. */
         public String words() {
             return words;
         }
     }
 
-    /** One that says nothing of a pledge. */
+    /** Without a detachment or any condition. */
     public AgentReport(
             long sequence,
             InstanceId instance,
@@ -337,9 +343,9 @@ public record AgentReport(
     }
 
     /**
-     * Long work with its progress.
+     * Long-running work and its progress.
      *
-     * @param what a word for people: initdb, clone, rewind ...
+     * @param what its name in messages, such as initdb, clone or rewind
      * @param doneBytes how much is done, when that is counted
      */
     public record Activity(
@@ -361,7 +367,7 @@ public record AgentReport(
         public static final String FINDING_END_OF_WAL = "find the end of WAL";
     }
 
-    /** How a work ended; {@code failure} is absent when it was done. */
+    /** How a task ended; {@code failure} is absent if it succeeded. */
     public record Outcome(
             OperationId operation,
             Optional<String> failure,
@@ -370,18 +376,18 @@ public record AgentReport(
         /** Stands for the recovery that gives a {@code pg_pitr} cluster its data. */
         public static final OperationId FIRST = new OperationId("first");
 
-        /** Of any work but a recovery. */
+        /** For any task but a recovery. */
         public Outcome(OperationId operation, Optional<String> failure) {
             this(operation, failure, Optional.empty());
         }
     }
 
-    /** Whether its server accepts writes under authority, and commits get through. */
+    /** Whether its server is writable, holds the leader key, and completes commits. */
     public boolean servesWrites() {
         return postgres.isWritable() && heldEpoch.isPresent() && !commitsHang();
     }
 
-    /** Whether it holds the leader key, and its server runs as a standby: so does the leader of a standby cluster. */
+    /** Whether it holds the leader key while its server is in recovery, as the leader of a standby cluster does. */
     public boolean holdsAsStandby() {
         return postgres.state() == PostgresReport.ServerState.RUNNING
                 && postgres.role()
@@ -390,12 +396,15 @@ public record AgentReport(
                 && heldEpoch.isPresent();
     }
 
-    /** Whether commits do not return although nobody but the local disk is waited for. */
+    /** Whether commits do not return although they wait only for the local disk. */
     public boolean commitsHang() {
         return ailment.isPresent() && ailment.get() == Ailment.COMMITS_HANG;
     }
 
-    /** Whether it is known that it could not take over now: it would not get the leader key, or would have to apply WAL for long first. */
+    /**
+     * Whether it is known to be unfit for promotion now: it could not acquire the leader key, or would first have to
+     * replay WAL for a long time.
+     */
     public boolean couldNotLead() {
         return ailment.isPresent()
                 && switch (ailment.get()) {
@@ -409,7 +418,10 @@ public record AgentReport(
         return ailment.isPresent() && ailment.get() == Ailment.COMMITS_WAIT;
     }
 
-    /** Whether nothing is new but figures, which change all the time: positions, and how long authority lasts. */
+    /**
+     * Whether the reports differ only in numbers that change all the time, such as WAL positions and the write
+     * deadline.
+     */
     public boolean saysTheSameAs(AgentReport other) {
         return instance.equals(other.instance)
                 && accepted.equals(other.accepted)
@@ -440,7 +452,7 @@ public record AgentReport(
         return activity.isPresent() ? activity.get().what() : "";
     }
 
-    /** The outcome of that work, when it has ended. */
+    /** The outcome of that task, if it has ended. */
     public Optional<Outcome> outcomeOf(OperationId operation) {
         return outcomes.stream()
                 .filter(outcome -> outcome.operation().equals(operation))

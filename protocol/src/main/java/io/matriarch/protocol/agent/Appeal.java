@@ -5,17 +5,17 @@ import io.matriarch.protocol.id.InstanceId;
 import java.time.Duration;
 
 /**
- * What a leader in durability mode async that cannot renew its lease asks every other member: to take no leader key for a while. Once
- * all have consented nobody else can lead until then, so it may go on.
+ * A failsafe request. A primary in async mode that cannot renew its lease asks every other member not to acquire the
+ * leader key for a while. Once all have acknowledged, none can be promoted until then, so the primary may continue.
  *
- * @param epoch in which it leads
- * @param token a number by chance, another one after each withdrawal and in each life of its agent: an answer to what was asked with
- *     another token says nothing
- * @param askedNanos when it asked, by its own monotonic clock: its authority counts from then
- * @param gives how long it may accept writes by that
- * @param binds for how long, from when it hears of it, a member takes no leader key; longer than {@code gives}, for its clock may be
- *     faster than the leader's
- * @param withdrawn whether the leader claims nothing any more by what it asked with this token: nobody has to keep to it
+ * @param epoch the primary's
+ * @param token a random number that changes with each withdrawal and each start of the agent; an acknowledgement with
+ *     another token does not count
+ * @param askedNanos when the primary asked, by its own monotonic clock; its write deadline counts from then
+ * @param gives for how long the primary may then accept writes
+ * @param binds for how long after receiving it a member does not acquire the leader key; longer than {@code gives},
+ *     because its clock may run faster
+ * @param withdrawn whether the primary has stopped relying on the requests with this token, which frees the members
  */
 public record Appeal(
         InstanceId leader,
@@ -30,7 +30,7 @@ public record Appeal(
         return new Appeal(leader, epoch, token, askedNanos, gives, binds, true);
     }
 
-    /** Whether it is one of the same row of appeals. */
+    /** Whether both belong to one series of requests. */
     public boolean isOfRow(Appeal other) {
         return token == other.token && leader.equals(other.leader) && epoch.equals(other.epoch);
     }

@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A repository of backups as an agent sees it.
+ * A backup repository as an agent sees it.
  *
  * @param backups the newest, oldest first; at most {@link #MOST_BACKUPS}
- * @param archivedUpTo the newest WAL file in the archive: as far as anything can be restored
- * @param trouble why there may be no new backup, or no WAL comes in
- * @param goesOnFrom the WAL file before which others are missing that nobody has any more: what was written since can be restored from a
- *     new backup only
- * @param unarchived true if a primary owns none of its repositories, or has taken them over and archived no WAL yet; absent otherwise
+ * @param archivedUpTo the newest WAL file in the archive, which limits any restore
+ * @param trouble why backups or WAL archiving may be failing
+ * @param goesOnFrom the first WAL file after a gap that cannot be filled; later commits can be restored only from a new
+ *     backup
+ * @param unarchived true if a primary owns none of its repositories, or has taken them over and archived no WAL yet;
+ *     absent otherwise
  * @param mirror absent unless this host mirrors a repository
  */
 public record ArchiveReport(
@@ -27,7 +28,7 @@ public record ArchiveReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> unarchived,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Mirror> mirror) {
 
-    /** Reports are sent all the time. */
+    /** Keeps the frequent reports small. */
     public static final int MOST_BACKUPS = 50;
 
     public ArchiveReport {
@@ -44,7 +45,7 @@ public record ArchiveReport(
         this(backups, archivedUpTo, trouble, goesOnFrom, Optional.empty(), Optional.empty());
     }
 
-    /** An archive in which nothing is missing. */
+    /** For an archive without a gap. */
     public ArchiveReport(List<Backup> backups, Optional<String> archivedUpTo, Optional<String> trouble) {
         this(backups, archivedUpTo, trouble, Optional.empty());
     }

@@ -20,8 +20,8 @@ import io.matriarch.protocol.spec.UpstreamSpec;
 import java.util.Optional;
 
 /**
- * What an instance shall be. A goal, not a step: the agent finds its own way there from whatever it is, and stays there.
- * One of a lower epoch than the agent has accepted is refused.
+ * The role that an instance is to have. It is a goal, not a step: the agent reaches it from any state, and maintains
+ * it. An assignment of a lower epoch than the agent has accepted is refused.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "goal")
 @JsonSubTypes({
@@ -35,18 +35,21 @@ public sealed interface Assignment {
     Epoch epoch();
 
     /**
-     * Be the primary: take the leader key for this epoch, then promote or start.
+     * Be the primary: acquire the leader key for this epoch, then promote or start.
      *
      * @param mayInitialize whether initdb is allowed when there is no data directory: at bootstrap only
      * @param system the cluster's system identifier, once known; another data directory is refused
      * @param notBefore the position on which the decision relied; replay has to reach it before the promotion
-     * @param quorum whose acknowledgements each write needs; absent in durability mode async
-     * @param restored the restore whose data it has to lead with: that takes the place of what is there first
-     * @param upstream whom to follow as the leader of a standby cluster: then hold the key, and accept no writes at all
+     * @param quorum the synchronous standbys; absent in async mode
+     * @param restored the restore whose data first replace the data directory
+     * @param upstream the server to follow as the leader of a standby cluster, which holds the key and accepts no
+     *     writes
      * @param timeline the least timeline number that a promotion may take; absent where any will do
-     * @param history what it had as primary before, so that an older copy of the data directory is not started; and what was given up
+     * @param history its recorded timeline, so that an older copy of the data directory is not started, and the WAL
+     *     that decisions have given up
      * @param site the direction of its pair, which the configuration may bring only later
-     * @param standbyEpoch the epoch of a standby leader that it replaces. It then takes the key from that leader, and from no later one
+     * @param standbyEpoch the epoch of a standby leader that it replaces. It then takes the key from that leader, and
+     *     from no later one
      * @param waiver why it may run without a write deadline; a decider of 0.4.0 or earlier sends none
      */
     @Withers
@@ -90,7 +93,7 @@ public sealed interface Assignment {
             this(epoch, mayInitialize, system, notBefore, quorum, restored, upstream, Optional.empty());
         }
 
-        /** Lead a cluster that is nobody's standby, with the data that is there. */
+        /** Be the primary of an ordinary cluster, with the present data. */
         public Lead(
                 Epoch epoch,
                 boolean mayInitialize,
@@ -102,13 +105,14 @@ public sealed interface Assignment {
     }
 
     /**
-     * How to lead in quorum mode.
+     * The primary's synchronous standbys in quorum mode.
      *
-     * @param standbys by which set writes are to be acknowledged; the way there is the agent's
-     * @param revokedAt the revision of etcd's store at which the record of the old leader's standbys was written that the pledges
-     *     were counted against: while it still is that one, the key may be taken although the old leader holds it. Absent when the
-     *     old leader has given it back, or its lease has to run out
-     * @param held the last epoch, where enough of {@code standbys} have all that was acknowledged in it: then the new leader owes nothing
+     * @param standbys the set to reach; the agent chooses the steps
+     * @param revokedAt the revision of the old primary's standby record against which the detached standbys were
+     *     counted. While the record has that revision, the key may be taken from the old primary. Absent if that has
+     *     released the key, or its lease has to expire
+     * @param held the previous epoch, if a quorum of {@code standbys} has all its acknowledged writes; the new primary
+     *     then need not keep the former sets in force
      * @param inPause true if the set is maintained although the agent keeps its hands off; absent otherwise
      */
     record Quorum(
@@ -117,24 +121,26 @@ public sealed interface Assignment {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> held,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> inPause) {
 
-        /** Perhaps nobody but the new leader has what the last one acknowledged. */
+        /** For a new primary that may have the only copy of some acknowledged writes. */
         public Quorum(StandbySet standbys, Optional<Long> revokedAt) {
             this(standbys, revokedAt, Optional.empty(), Optional.empty());
         }
     }
 
     /**
-     * Be a standby of {@code leader}: stop being primary first, give the lease back, then clone, rewind or stream.
+     * Be a standby of {@code leader}: first stop being primary and release the lease, then clone, rewind or stream.
      *
-     * @param quorum whether the leader counts acknowledgements: then the standby streams under a name that carries the epoch
-     * @param leaderReady whether the leader accepts connections on its new timeline: nothing is cloned or rewound before
-     * @param relay a standby of the leader to stream from instead
-     * @param source a standby of the leader to copy instead, where a copy is needed
-     * @param shared what WAL the leader has from the one before, where that is certain
-     * @param handover whether a leader that is well gives way for that, and clients wait for its end
-     * @param unlessBack whether the last leader is replaced because it was thought lost: then it is heard first, should it accept writes again.
-     *     Whoever was chosen would lack them
-     * @param counted whether the leader has counted acknowledgements earlier in this epoch; said by nobody, the agent keeps it in mind
+     * @param quorum whether the primary has synchronous standbys; the standby's name then carries the epoch
+     * @param leaderReady whether the leader accepts connections on its new timeline: nothing is cloned or rewound
+     *     before
+     * @param relay the standby to stream from instead, in cascading replication
+     * @param source the standby to clone from instead, if a clone is needed
+     * @param shared the WAL that the new primary is known to have from its predecessor
+     * @param handover whether this is a switchover from a healthy primary, for whose end clients wait
+     * @param unlessBack whether the old primary is being replaced because it seemed lost. If it accepts writes again,
+     *     it reports first, because the candidate would lack those writes
+     * @param counted whether the primary had synchronous standbys earlier in this epoch; never sent, the agent records
+     *     it itself
      * @param history what a rewind or clone may discard; without it, no commit
      * @param succeeds whether this standby is to take over once {@code leader} has stopped in a switchover
      */
@@ -157,7 +163,7 @@ public sealed interface Assignment {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> succeeds)
             implements Assignment, AssignmentFollowBuilder.With {
 
-        /** Follow a leader that waits for nobody. */
+        /** Follow a primary that has no synchronous standbys. */
         public Follow(
                 Epoch epoch,
                 InstanceId leader,
@@ -168,7 +174,7 @@ public sealed interface Assignment {
             this(epoch, leader, leaderAddress, leaderPort, leaderReady, system, false);
         }
 
-        /** Follow a leader by streaming from it. */
+        /** Stream directly from the primary. */
         public Follow(
                 Epoch epoch,
                 InstanceId leader,
@@ -181,8 +187,9 @@ public sealed interface Assignment {
         }
 
         /**
-         * The same for who was told {@code earlier} before. A name that carries the epoch is kept as long as that lasts: only the leader knows when it
-         * has ceased to count by it, and until then its writes would wait for who streams under another.
+         * This assignment for an agent whose previous one was {@code earlier}. A name that carries the epoch is kept
+         * until the epoch ends: only the primary knows when it has stopped waiting for that name, and until then
+         * another name would block its commits.
          */
         public Follow after(Assignment earlier) {
             var wasCounted = earlier instanceof Follow last && last.nameEpoch().equals(Optional.of(epoch));
@@ -194,32 +201,32 @@ public sealed interface Assignment {
             return quorum || counted.orElse(false) ? Optional.of(epoch) : Optional.empty();
         }
 
-        /** The same, where a leader gives way to that one. */
+        /** The same in a switchover. */
         public Follow atHandover() {
             return with(counted, relay, source, shared, Optional.of(true), unlessBack);
         }
 
-        /** The same to the last leader, which was thought lost. */
+        /** The same for an old primary that seemed lost. */
         public Follow asThoughtLost() {
             return with(counted, relay, source, shared, handover, Optional.of(true));
         }
 
-        /** The same of a leader that has so much of the old one's WAL. */
+        /** The same with the WAL that the new primary has from the old one. */
         public Follow having(Optional<SharedWal> wal) {
             return with(counted, relay, source, wal, handover, unlessBack);
         }
 
-        /** The same by way of a standby. */
+        /** The same, streaming from that standby. */
         public Follow by(Relay other) {
             return with(counted, Optional.of(other), source, shared, handover, unlessBack);
         }
 
-        /** The same from the leader itself. */
+        /** The same, streaming from the primary itself. */
         public Follow directly() {
             return with(counted, Optional.empty(), source, shared, handover, unlessBack);
         }
 
-        /** The same, and spare the leader a copy. */
+        /** The same, cloning from that standby to spare the primary. */
         public Follow copying(Relay other) {
             return with(counted, relay, Optional.of(other), shared, handover, unlessBack);
         }
@@ -246,16 +253,16 @@ public sealed interface Assignment {
         }
     }
 
-    /** A standby that passes on what it receives. */
+    /** A standby from which another streams or is cloned. */
     record Relay(InstanceId instance, NodeAddress address) {}
 
     /**
-     * Pledge: take nothing more from any primary, and wait for word. Whatever was received stays, and a server that was stopped stays
-     * so. It is answered by {@link AgentReport#pledged}.
+     * Persist the epoch, receive no more WAL from any primary, and wait for the next assignment. The received WAL
+     * stays, and a stopped server stays stopped. Confirmed by {@link AgentReport#pledged}.
      */
     record Detach(Epoch epoch) implements Assignment {}
 
-    /** Have PostgreSQL stopped and the lease given back; the data stays. */
+    /** Keep PostgreSQL stopped and release the lease; the data stays. */
     record Rest(
             Epoch epoch,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Hold> hold) implements Assignment {
@@ -267,7 +274,7 @@ public sealed interface Assignment {
     }
 
     /**
-     * A rest during a major upgrade: the sidecars run on, and the data directory may be replaced meanwhile.
+     * A stop during a major upgrade: the sidecars keep running, and the data directory may be replaced meanwhile.
      *
      * @param leader to whose pooler clients of the primary are sent
      * @param clientsWait whether the poolers hold their clients

@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What opens a repository of backups.
+ * The secrets of the backup repositories.
  *
- * @param access secret of the access key to its bucket
+ * @param access the secret of the bucket's access key
  * @param cipher passphrase, where it is encrypted
  * @param more the other secret options by their full names, such as {@code repo2-azure-key}, and {@link #SERVER_KEY}
  */
@@ -21,7 +21,7 @@ public record BackupSecrets(
     /** The name of the secret by which members authenticate each other for a backup from a standby. */
     public static final String SERVER_KEY = "server-key";
 
-    /** Of a repository that is open to the node's own account. */
+    /** For a repository that needs no secret. */
     public static final BackupSecrets NONE = new BackupSecrets(Optional.empty(), Optional.empty());
 
     public BackupSecrets {

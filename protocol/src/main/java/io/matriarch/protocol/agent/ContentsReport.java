@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What came of bringing the inside of a running server to what is declared: roles, databases, privileges, and who may connect.
+ * The result of applying the declared roles, databases, privileges and access rules to a running server.
  *
- * @param declared {@link ClusterSettings#contentsMark} of the settings that it was last brought to
- * @param shortfalls what could not be made; tried again from time to time
+ * @param declared {@link ClusterSettings#contentsMark} of the settings that were last applied
+ * @param shortfalls what could not be applied; it is retried periodically
  * @param passwords the {@link PasswordChange#mark} of the passwords that a standby knows, or that a primary has set
  * @param catalog of a primary; absent if it has nothing to report
  */
@@ -38,7 +38,7 @@ public record ContentsReport(
      * One thing that is not as declared.
      *
      * @param sentence what it is, and why
-     * @param wantsSoftware whether the host lacks the software: it comes by itself once that is installed
+     * @param wantsSoftware whether the host lacks software for it; it is applied once that is installed
      */
     public record Shortfall(
             String sentence,
@@ -65,7 +65,7 @@ public record ContentsReport(
         }
     }
 
-    /** Whether these are what {@code settings} declare, as far as they could be made. */
+    /** Whether this is the result of applying {@code settings}. */
     public boolean isOf(ClusterSettings settings) {
         return declared.equals(settings.contentsMark());
     }

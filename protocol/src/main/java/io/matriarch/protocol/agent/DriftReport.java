@@ -8,18 +8,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What somebody has changed by hand inside a running leader: slots, roles, databases, privileges.
+ * What was changed by hand on a running primary: slots, roles, databases and privileges.
  *
- * @param differences one sentence for each thing that is not as declared any more, with what would be done about it; never a password
- * @param problem why not all of it could be looked at
- * @param drops those of the objects that it was asked for that exist, with their OIDs; absent if it was asked for none, or could not look
+ * @param differences one sentence for each difference from the declaration, with what would be done about it; never a
+ *     password
+ * @param problem why the comparison is incomplete
+ * @param drops those of the requested objects that exist, with their OIDs; absent if none was requested, or the catalog
+ *     could not be read
  */
 public record DriftReport(
         List<String> differences,
         Optional<String> problem,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<CatalogObject>> drops) {
 
-    /** Nothing to tell. */
+    /** No difference. */
     public static final DriftReport NONE = new DriftReport(List.of(), Optional.empty());
 
     public DriftReport {
@@ -48,7 +50,7 @@ public record DriftReport(
         return new CatalogFindings(differences.isEmpty() && problem.isEmpty(), drops);
     }
 
-    /** Nobody could look. */
+    /** The catalog could not be read. */
     public static DriftReport unknown(String why) {
         return new DriftReport(List.of(), Optional.of(why));
     }

@@ -10,7 +10,7 @@ import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.Optional;
 
-/** What the agent says. */
+/** The messages from an agent. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = FromAgent.Welcome.class, name = "welcome"),
@@ -26,13 +26,13 @@ import java.util.Optional;
 })
 public sealed interface FromAgent {
 
-    /** Answer to {@link ToAgent.Hello}: who speaks, which version of the vocabulary, and the hash of its jar. */
+    /** Answer to {@link ToAgent.Hello}; {@code build} is the hash of the agent's jar. */
     record Welcome(int protocolVersion, String build, InstanceId instance, long processId) implements FromAgent {}
 
-    /** What the node looks like now; sent on every change, on request, and at least once a second. */
+    /** The node's present state; sent on every change, on request, and at least once a second. */
     record Reported(AgentReport report) implements FromAgent {}
 
-    /** Something of a lower epoch than the agent has accepted was refused. */
+    /** A message of a lower epoch than the agent has accepted was refused. */
     record StaleEpoch(Epoch offered, Epoch accepted) implements FromAgent {}
 
     /** A primary that hears nothing asks whether the orchestrator is reachable; answered by {@link ToAgent.Assign}. */

@@ -4,11 +4,11 @@ import io.matriarch.protocol.Require;
 import java.time.Duration;
 
 /**
- * How the leader lease is kept.
+ * The timing of the leader lease.
  *
- * @param ttl what etcd is asked for, whole seconds
+ * @param ttl in whole seconds
  * @param renewEvery how often a keepalive is sent
- * @param margin authority ends this much before the lease can run out: time to kill PostgreSQL in
+ * @param margin how long before the lease can expire the write deadline is, which leaves time to kill PostgreSQL
  */
 public record LeaseTimings(Duration ttl, Duration renewEvery, Duration margin) {
 

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One instance of the cluster as its peers have to know it: for slots, for pg_hba.conf, to connect, to balance.
+ * An instance as the other members have to know it, for slots, pg_hba.conf, connections and load balancing.
  *
- * @param declared what it was declared to be, which says nothing of who leads
+ * @param declared its declared role, which does not say whether it is the primary now
  * @param incarnation how many members of its name were removed before it; absent for none
  */
 public record Member(
@@ -35,27 +35,27 @@ public record Member(
         this(instance, address, declared, tags, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** A member of whom nothing is known but where it is. */
+    /** A member of which only the address is known. */
     public Member(InstanceId instance, NodeAddress address) {
         this(instance, address, Optional.empty(), Optional.empty());
     }
 
-    /** Its tags of Patroni's. */
+    /** Its Patroni tags. */
     public PatroniTags patroni() {
         return tags.flatMap(InstanceTags::patroni).orElse(PatroniTags.NONE);
     }
 
-    /** By how much it applies WAL later than it gets it; empty where it does so at once. */
+    /** Its replay delay; empty if it has none. */
     public Optional<Duration> delay() {
         return declared.flatMap(role -> role.delay(tags.orElse(InstanceTags.NONE)));
     }
 
-    /** Whether what it was declared to be may lead. */
+    /** Whether its declared role permits a promotion. */
     public boolean mayLead() {
         return declared.orElse(DeclaredRole.REPLICA).mayLead();
     }
 
-    /** By how much that instance of a cluster applies WAL later than it gets it, for itself or as all of a standby cluster do. */
+    /** The replay delay of that instance: its own, or that of the whole standby cluster. */
     public static Optional<Duration> delay(InstanceId instance, List<Member> members, ClusterSettings cluster) {
         return of(instance, members)
                 .flatMap(Member::delay)
@@ -71,7 +71,7 @@ public record Member(
 
     /** That instance among {@code members}. */
     public static Optional<Member> of(InstanceId instance, List<Member> members) {
-        // A loop: agents ask at each look.
+        // A loop, because agents call this at every health check.
         for (var member : members) {
             if (member.instance().equals(instance)) {
                 return Optional.of(member);

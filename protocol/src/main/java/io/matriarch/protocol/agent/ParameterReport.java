@@ -12,15 +12,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a running server makes of what is declared, parameters above all.
+ * How a running server's configuration compares with the declaration.
  *
- * @param declared {@link ClusterSettings#parameterMark} of those that it has read last
- * @param pending those that count after a restart, with the value that is in force
- * @param held those of a standby that stay as high as the leader's until that one has been restarted
- * @param refused those that PostgreSQL does not take, and why; it goes on with what it had
- * @param substitute PostgreSQL's major version where another is declared
- * @param missing declared libraries that the host lacks and the server goes without, where there are any
- * @param contents what came of declared roles and databases, once that was seen to
+ * @param declared {@link ClusterSettings#parameterMark} of the settings that it has last loaded
+ * @param pending the parameters that wait for a restart, with their running values
+ * @param held on a standby, the parameters that keep the primary's higher value until the primary has been restarted
+ * @param refused the parameters that PostgreSQL rejects, with the reason; they keep their previous values
+ * @param substitute the running major version, if another is declared
+ * @param missing the declared libraries that are not loaded because the host lacks them, if any
+ * @param contents the result of applying the declared roles and databases, once there is one
  * @param altered what ALTER SYSTEM has set, in sentences, where there is any
  * @param slots users' replication slots, where there are any
  * @param tls what it has loaded of its TLS configuration, where it has one
@@ -55,7 +55,7 @@ public record ParameterReport(
         this(declared, pending, held, refused, substitute, missing, contents, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** One that was never told of any. */
+    /** For a server that was given no parameters. */
     public static final ParameterReport NONE =
             new ParameterReport(Optional.empty(), new TreeMap<>(), List.of(), new TreeMap<>());
 
@@ -113,13 +113,13 @@ public record ParameterReport(
                 && overridden.orElse(List.of()).contains(name);
     }
 
-    /** What the host has to get for the server to be as declared, for people. */
+    /** A message about the libraries that the host lacks. */
     public Optional<String> lacks() {
         return missing.map(
                 libraries -> "running without %s: not installed on the host".formatted(String.join(", ", libraries)));
     }
 
-    /** What is not as declared, for people; empty when all is. */
+    /** A message for each difference from the declaration. */
     public List<String> sentences() {
         var sentences = new ArrayList<String>();
         substitute.ifPresent(version -> sentences.add(

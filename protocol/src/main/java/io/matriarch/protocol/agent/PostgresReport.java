@@ -14,14 +14,15 @@ import java.util.Optional;
 /**
  * A PostgreSQL server.
  *
- * @param position the end of the WAL it has: flushed on a primary, received on a standby, the end of WAL on disk when stopped
+ * @param position the end of the WAL it has: flushed on a primary, received on a standby, the end of WAL on disk when
+ *     stopped
  * @param replayed on a standby, how far it has replayed
- * @param upstream on a standby, from where it streams
- * @param standbys on a primary, who streams from it
+ * @param upstream on a standby, its WAL receiver
+ * @param standbys on a primary, the standbys that stream from it
  * @param failure why it does not run, when that is known
- * @param supplies what it may run out of
- * @param parameters of a server that runs, what it makes of those that are declared
- * @param replay on a standby that runs, what else there is to say of it
+ * @param supplies its free connections and disk space
+ * @param parameters on a running server, how its configuration compares with the declaration
+ * @param replay on a running standby, the state of its replay
  * @param quarantined on a standby that runs, the WAL that it last put into quarantine, for a day
  */
 @Withers
@@ -88,7 +89,7 @@ public record PostgresReport(
         return withQuarantined(Optional.of(recorded));
     }
 
-    /** One that says nothing of its supplies and its parameters. */
+    /** Without resources, parameters and replay. */
     public PostgresReport(
             ServerState state,
             Optional<ServerRole> role,
@@ -116,7 +117,6 @@ public record PostgresReport(
                 Optional.empty());
     }
 
-    /** The same with these. */
     public PostgresReport with(ParameterReport others) {
         return withParameters(Optional.of(others));
     }
@@ -136,7 +136,7 @@ public record PostgresReport(
                 Optional.empty());
     }
 
-    /** The same of a server of which it is not known where its WAL ends. */
+    /** The same with an unknown end of WAL. */
     public PostgresReport withoutPosition() {
         return withPosition(Optional.empty());
     }
@@ -146,7 +146,7 @@ public record PostgresReport(
         return withPosition(Optional.of(end));
     }
 
-    /** Users' replication slots, as far as it tells. */
+    /** The users' replication slots that it reports. */
     public SlotReport userSlots() {
         return parameters.flatMap(ParameterReport::slots).orElse(SlotReport.NONE);
     }
@@ -167,7 +167,7 @@ public record PostgresReport(
         return withFailure(Optional.of(error));
     }
 
-    /** The same of a server that has failed, and says nothing any more. */
+    /** The same for a server that has failed and does not answer. */
     public PostgresReport failed(String why) {
         return new PostgresReport(
                 ServerState.UNKNOWN,
@@ -198,7 +198,7 @@ public record PostgresReport(
                         && role.filter(r -> r == ServerRole.PRIMARY).isPresent());
     }
 
-    /** Whether it is a standby on which somebody has paused the replay. */
+    /** Whether it is a standby whose replay has been paused. */
     public boolean isReplayPaused() {
         return replay.filter(Replay::paused).isPresent();
     }
@@ -213,7 +213,7 @@ public record PostgresReport(
         return replay.flatMap(Replay::startup).filter(doing::equals).isPresent();
     }
 
-    /** Whether some of its parameters count only after a restart. */
+    /** Whether a parameter change waits for a restart. */
     public boolean waitsForRestart() {
         return parameters.filter(ParameterReport::waits).isPresent();
     }
@@ -227,7 +227,10 @@ public record PostgresReport(
         };
     }
 
-    /** Whether nothing is new but figures; the position is one only while it changes by itself. */
+    /**
+     * Whether the reports differ only in numbers that change all the time. The position of a stopped server is not such
+     * a number.
+     */
     public boolean saysTheSameAs(PostgresReport other) {
         return state == other.state
                 && role.equals(other.role)
@@ -267,19 +270,19 @@ public record PostgresReport(
 
     /** What the server is doing. */
     public enum ServerState {
-        /** The agent has just started and has not looked. */
+        /** Not checked yet, or the server does not answer. */
         UNKNOWN,
         /** There is no data directory. */
         ABSENT,
         /** initdb runs. */
         INITIALIZING,
-        /** A copy of the leader is being taken. */
+        /** It is being cloned. */
         CLONING,
         /** pg_rewind runs. */
         REWINDING,
         /** Shut down; no process is left. */
         STOPPED,
-        /** Ended by itself; no process is left. */
+        /** Exited unexpectedly; no process is left. */
         CRASHED,
         /** Started, and does not accept connections. */
         STARTING,
@@ -307,8 +310,8 @@ public record PostgresReport(
     /**
      * How a standby replays.
      *
-     * @param paused whether somebody has told it to wait
-     * @param upstreamEnd where the WAL of the server ended from which it streams, when that one last said so
+     * @param paused whether the replay has been paused
+     * @param upstreamEnd the upstream's end of WAL, as the upstream last reported it
      * @param startup what its startup process was doing, when that is known
      */
     public record Replay(

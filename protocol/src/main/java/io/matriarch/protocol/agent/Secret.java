@@ -18,7 +18,7 @@ public record Secret(@JsonValue String value) {
     public Secret {}
 
     /**
-     * Whether PostgreSQL takes it for a hash, and keeps it as it is.
+     * Whether PostgreSQL takes it for a password hash, and stores it unchanged.
      *
      * @see <a href="https://www.postgresql.org/docs/15/sql-createrole.html">CREATE ROLE, PASSWORD</a>
      */

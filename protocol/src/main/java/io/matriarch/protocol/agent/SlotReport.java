@@ -33,7 +33,7 @@ public record SlotReport(
         return new SlotReport(names, new TreeMap<>(), List.of(), false);
     }
 
-    /** For people; empty when all is well. */
+    /** The warnings, and a message for each slot that is not ready. */
     public List<String> sentences() {
         var sentences = new ArrayList<>(warnings);
         unready.forEach((name, why) -> sentences.add(sentence(name, why)));

@@ -6,8 +6,9 @@ import io.matriarch.protocol.id.InstanceId;
 import java.util.Optional;
 
 /**
- * The {@code application_name} under which a standby streams. In quorum mode it carries the epoch, as {@code pg-test-2@5}: the leader
- * of an epoch counts the acknowledgements of its own epoch only, so a standby that comes back to an old leader is of no use to it.
+ * The {@code application_name} under which a standby streams. In quorum mode it carries the epoch, as in {@code
+ * pg-test-2@5}. A primary accepts only the names of its own epoch as synchronous standbys, so a standby that reconnects
+ * to an old primary cannot acknowledge its commits.
  */
 public final class StandbyName {
 

@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a server that runs may run out of. Each is absent where it was not asked for, or could not be told.
+ * The resources that a running server can run out of. Each is absent if it was not measured.
  *
- * @param connections how many more clients can connect, not counting the places that are reserved for superusers
+ * @param connections how many more clients can connect, without the slots that are reserved for superusers
  * @param dataDisk the file system of the data directory
  * @param walDisk the file system of the WAL, which may be the same
- * @param behind on a standby, how long ago that was committed which it has applied last, less a delay that is wanted
+ * @param behind on a standby, the age of the last replayed commit, less a declared delay
  * @param space all file systems with their forecasts; absent from an older agent
  */
 public record Supplies(
@@ -41,21 +41,21 @@ public record Supplies(
     public static final Supplies UNKNOWN =
             new Supplies(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** Of a server that refuses everybody for that. */
+    /** For a server that refuses connections because no slot is left. */
     public static final Supplies NO_CONNECTION_LEFT =
             new Supplies(Optional.of(0), Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** A file system, as the account sees it that writes there. */
+    /** A file system, as seen by the account that writes to it. */
     public record Disk(long freeBytes, long totalBytes) {}
 
-    /** Bytes that are left on the disk that has less of them. */
+    /** The free bytes on the fuller disk. */
     public Optional<Long> room() {
         return dataDisk.isPresent() && walDisk.isPresent()
                 ? Optional.of(Math.min(dataDisk.get().freeBytes(), walDisk.get().freeBytes()))
                 : dataDisk.or(() -> walDisk).map(Disk::freeBytes);
     }
 
-    /** The same without what only a server that answers can tell. */
+    /** The same without what only a responding server can report. */
     public Supplies disks() {
         return new Supplies(Optional.empty(), dataDisk, walDisk, Optional.empty(), space);
     }

@@ -61,7 +61,7 @@ public record TlsConfig(
         /** The user has set {@code ssl = off}. */
         @JsonProperty("none")
         NONE,
-        /** The user's {@code ssl_cert_file}, which the CA does not vouch for. */
+        /** The user's {@code ssl_cert_file}, which the CA has not signed. */
         @JsonProperty("own")
         OWN,
         @JsonProperty("issued")

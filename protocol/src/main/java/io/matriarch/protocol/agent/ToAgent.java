@@ -20,7 +20,7 @@ import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.List;
 import java.util.Optional;
 
-/** What the orchestrator says. Everything may be said twice; nothing is done twice. */
+/** The messages to an agent. Any of them may be repeated, and takes effect only once. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = ToAgent.Hello.class, name = "hello"),
@@ -45,14 +45,15 @@ import java.util.Optional;
 })
 public sealed interface ToAgent {
 
-    /** The version of this vocabulary; both sides have to speak the same. */
+    /** Both sides have to use the same version. */
     int PROTOCOL_VERSION = 1;
 
     /**
-     * First word on a new channel; answered by {@link FromAgent.Welcome}.
+     * The first message on a new channel; answered by {@link FromAgent.Welcome}.
      *
-     * @param orchestrator the name of the process that speaks: its earlier channels end with that
-     * @param reportDeltas the {@link ReportDeltas#FORMAT} that it reads; an agent that does not know it sends whole reports
+     * @param orchestrator the name of the sending process, whose earlier channels are closed
+     * @param reportDeltas the {@link ReportDeltas#FORMAT} that it reads; an agent that does not know it sends whole
+     *     reports
      */
     record Hello(
             int protocolVersion,
@@ -66,16 +67,19 @@ public sealed interface ToAgent {
         }
     }
 
-    /** Replace the configuration. A leader that has this one brings its server to it again: somebody may have changed that by hand. */
+    /**
+     * Replace the configuration. A primary that already has it applies it again, because the server may have been
+     * changed by hand.
+     */
     record Configure(AgentConfig config) implements ToAgent {}
 
-    /** Be this from now on. */
+    /** Replace the assignment. */
     record Assign(Assignment assignment) implements ToAgent {}
 
     /**
      * Do this once; its outcome is in the reports that follow.
      *
-     * @param restoration what {@link Work#RESTORE} is to make; nothing else has one
+     * @param restoration the target of {@link Work#RESTORE}; absent for other tasks
      */
     record Perform(
             OperationId operation,
@@ -100,10 +104,10 @@ public sealed interface ToAgent {
     /** The task has ended in the journal: do not begin it, stop a backup or a restore, and delete what a restore has made. */
     record Cancel(OperationId operation) implements ToAgent {}
 
-    /** A leader asks this, or asks it no more. Who consents says so in its reports. */
+    /** A primary's failsafe request, or its withdrawal. A member acknowledges it in its reports. */
     record Consider(Appeal appeal) implements ToAgent {}
 
-    /** These have consented to what this agent has asked as the leader, or to what it has asked since. */
+    /** These members have acknowledged this failsafe request of the agent, or a later one. */
     record Confirm(Appeal appeal, List<InstanceId> by) implements ToAgent {
         public Confirm {
             by = List.copyOf(by);
@@ -119,11 +123,12 @@ public sealed interface ToAgent {
     /** About a major upgrade. */
     record Upgrade(UpgradeMessage message) implements ToAgent {}
 
-    /** Look now and report at once. */
+    /** Check the server and report at once. */
     record RequestReport() implements ToAgent {}
 
     /**
-     * Look what of the inside of a leader is not as declared, and change nothing; answered by {@link FromAgent.DriftFound}.
+     * Compare the primary's roles, databases and slots with the declaration, and change nothing; answered by {@link
+     * FromAgent.DriftFound}.
      *
      * @param question comes back with the answer
      * @param drops objects whose OIDs are wanted, because an inventory newly declares them absent
@@ -175,23 +180,23 @@ public sealed interface ToAgent {
      */
     record Retire(boolean onlyIfIdle) implements ToAgent {}
 
-    /** Things that are done once. */
+    /** The tasks of an agent. */
     enum Work {
         /** Write a checkpoint, so that the next shutdown is short. */
         CHECKPOINT,
-        /** Stop and start PostgreSQL as what it is; also the answer to a crash: "restart in place". */
+        /** Restart PostgreSQL in its present role; also the restart in place after a crash. */
         RESTART,
-        /** Replace the data directory by a fresh copy of the leader's; never on a primary. */
+        /** Replace the data directory with a fresh clone; never on a primary. */
         REINIT,
         /** Delete the data directory of a stopped instance. */
         DELETE_DATA,
-        /** Copy all of the leader into the repository of backups. */
+        /** Take a full backup of the primary. */
         BACKUP_FULL,
-        /** Copy what has changed since the last full backup. */
+        /** Back up what has changed since the last full backup. */
         BACKUP_DIFF,
-        /** Copy what has changed since the last backup. */
+        /** Back up what has changed since the last backup. */
         BACKUP_INCR,
-        /** Make data of another time from a backup, beside the server, which goes on. */
+        /** Run a point-in-time recovery in a separate data directory while the server keeps running. */
         RESTORE,
         /** Make the cluster the owner of its repositories, and take a full backup. */
         TAKE_OVER

@@ -33,20 +33,23 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * A cluster as its events tell it. Observations are not part of it: what agents say is evidence, not truth.
+ * The state of a cluster, which follows from its events alone. What agents report is evidence for decisions, and no
+ * part of it.
  *
  * @param epoch the highest epoch that was ever decided on
- * @param leader who leads by the last completed change; stays while a failover is under way
- * @param change the change of leader under way
- * @param suspicion set while the leader does not look well
- * @param standstill set while the policy waits or refuses, with its reason
+ * @param leader the primary according to the last completed change; it stays during a failover
+ * @param change the change of primary in progress
+ * @param suspicion set while the primary appears unhealthy
+ * @param standstill set while the failover policy waits or refuses, with its reason
  * @param system PostgreSQL's system identifier, known once the first leader is up
- * @param standbys whose acknowledgements the leader shall count; nobody's in durability mode async
- * @param removal set once the whole cluster is being let go
- * @param rollout set while changed parameters are brought to all instances
- * @param former the system of the cluster that had this name before, whose data were deleted: backups of it may be left
- * @param upstream whom the leader follows in a standby cluster; absent once it was decided that the cluster accepts writes of its own
- * @param spentTimeline the highest timeline number that a server may have taken, while that is above the leader's ({@link TimelineNumbers})
+ * @param standbys the synchronous standbys that the primary is to have; none in async mode
+ * @param removal set once the cluster is being removed
+ * @param rollout set while a parameter change or a rolling restart is in progress
+ * @param former the system identifier of an earlier cluster of this name, whose data were deleted but whose backups may
+ *     remain
+ * @param upstream the server that a standby cluster follows; absent once its promotion has been decided
+ * @param spentTimeline the highest timeline number that a server may have taken, while that is above the leader's
+ *     ({@link TimelineNumbers})
  * @param handsOff true during a pause in which agents start and reconfigure nothing; absent otherwise
  * @param adoption set where the journal was found to be older than the cluster
  * @param imported the last entry of the agents' decision log that is in the journal
@@ -60,7 +63,8 @@ import java.util.stream.Stream;
  * @param etcdMove the move to another etcd that is in progress
  * @param terminations which operations may end transactions, and which may not
  * @param consumers those that were found to be ahead, or perhaps ahead, on the last timeline that had any
- * @param incarnations for each name that was ever removed, the incarnation of its present or next member; any other has 0
+ * @param incarnations for each name that was ever removed, the incarnation of its present or next member; any other has
+ *     0
  */
 @Withers
 public record ClusterState(
@@ -97,7 +101,7 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<InstanceId, Long>> incarnations)
         implements ClusterStateBuilder.With {
 
-    /** One in which no timeline number above the leader's is spent. */
+    /** Without any of the later components. */
     public ClusterState(
             ClusterName name,
             Lifecycle lifecycle,
@@ -144,7 +148,7 @@ public record ClusterState(
                 Optional.empty());
     }
 
-    /** The state after {@code event}: the one fold of the system. */
+    /** The state after {@code event}. Every state is made by this function. */
     public ClusterState evolve(ClusterEvent event) {
         if (SettledDecisions.include(this, event)) {
             return this;
@@ -168,32 +172,36 @@ public record ClusterState(
         return schedules.orElse(List.of());
     }
 
-    /** The settings as they are on that instance, which may have some of its own. */
+    /** The settings of that instance, which may override some of the cluster's. */
     public ClusterSettings settingsOf(InstanceId id) {
         return instance(id).map(found -> found.spec().settingsIn(settings)).orElse(settings);
     }
 
-    /** Whether it was removed with its data, so that nothing is left which anybody could need its secrets for. */
+    /** Whether it was removed with its data, so that its secrets are not needed any more. */
     public boolean leftNothing() {
         return lifecycle == Lifecycle.REMOVED
                 && removal.filter(Removal::deleteData).isPresent();
     }
 
-    /** Whether the cluster is a standby of a server outside: then its leader accepts no writes. */
+    /** Whether it is a standby cluster, whose leader follows an external server and accepts no writes. */
     @JsonIgnore
     public boolean isStandby() {
         return upstream.isPresent();
     }
 
-    /** Whether nothing may be lost, so that writes wait for standbys and a failover takes these away from the old leader. */
+    /**
+     * Whether it is in quorum mode: commits wait for synchronous standbys, and a failover detaches those from the old
+     * primary.
+     */
     @JsonIgnore
     public boolean isQuorum() {
         return settings.rpoBytes() == 0 && upstream.isEmpty();
     }
 
     /**
-     * In quorum mode, whose acknowledgements {@code next} needs when it leads from now on: of those that had to acknowledge until now;
-     * of all others that may, so that writes wait for the first that comes, when it was the only one. Nobody's, where nobody had to yet.
+     * The synchronous standbys of {@code next} when it is promoted in quorum mode: the present ones without itself. If
+     * it was the only one, they are all other eligible members, so that commits wait for the first of them to connect.
+     * Empty if the set is empty now.
      */
     public StandbySet standbysUnder(InstanceId next) {
         return Zones.of(this).restrict(next, standbysInAnyZone(next));
@@ -212,8 +220,9 @@ public record ClusterState(
     }
 
     /**
-     * Of those that are there, who shall acknowledge writes: all, unless a write could then be with nobody but such as never lead, for no
-     * failover could keep it. Then those that may lead, if there are any. With {@code pg_sync_node_count}, those that {@link SyncPolicy} prefers.
+     * The synchronous set to make of these standbys. It has all of them, unless a commit could then be acknowledged
+     * only by members that are never promoted, where no failover could keep it. In that case it has the promotable
+     * ones, if any. With {@code pg_sync_node_count} it has those that {@link SyncPolicy} prefers.
      */
     public StandbySet standbysOf(Collection<InstanceId> there) {
         var policy = SyncPolicy.of(settings);
@@ -239,7 +248,10 @@ public record ClusterState(
         return new StandbySet(SyncPolicy.of(settings).acknowledgements(distinct.size()), distinct);
     }
 
-    /** When anything that is under way last came a step further, by whosever clock that was; long ago when nothing is. */
+    /**
+     * The last progress of any running operation, by the clock of the decider that recorded it; {@link Instant#MIN} if
+     * none is running.
+     */
     public Instant lastStepAt() {
         var works =
                 instances.values().stream().flatMap(instance -> instance.task().map(InstanceTask::startedAt).stream());
@@ -265,7 +277,7 @@ public record ClusterState(
         return adoption.flatMap(Adoption::replacesUntil);
     }
 
-    /** Whether {@code id} leads by the last completed change. */
+    /** Whether {@code id} is the primary according to the last completed change. */
     public boolean isLedBy(InstanceId id) {
         return leader.filter(leadership -> leadership.instance().equals(id)).isPresent();
     }

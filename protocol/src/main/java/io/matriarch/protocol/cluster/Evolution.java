@@ -313,9 +313,9 @@ final class Evolution {
     }
 
     /**
-     * What is declared makes no cluster that has a leader a standby, nor the other way round: that takes a promotion. Until then it follows
-     * whom it has followed. Whose acknowledgements counted is forgotten where writes shall wait for nobody: by the time that they shall
-     * again, another may lead and others stream.
+     * A declaration neither turns a built cluster into a standby cluster nor promotes one; it keeps its upstream until
+     * a promotion. Outside quorum mode the synchronous standbys are dropped, because primary and standbys may have
+     * changed by the time that mode returns.
      */
     private static ClusterState onReconfigured(ClusterState state, ClusterReconfigured e) {
         var declared = e.settings().inside().upstream();
@@ -333,7 +333,7 @@ final class Evolution {
                 : next;
     }
 
-    /** A primary that has gone on alone waits again, for the standbys that have ever streamed. */
+    /** A primary that has run without synchronous standbys waits again, for the standbys that have ever streamed. */
     private static ClusterState awaitingStandbys(ClusterState state, Leadership leader) {
         var primary = state.change().orElse(null) instanceof LeadershipChange.Failover failover
                 ? failover.to()
@@ -382,7 +382,7 @@ final class Evolution {
                 .build();
     }
 
-    /** A restore has made its data by then; all that is left to do is a change of leader. */
+    /** A restore has prepared its data by then, so only the change of primary is left. */
     private static ClusterState onFailoverStarted(ClusterState state, FailoverStarted e) {
         var free = e.restored().isPresent() ? endTask(state, e.to(), e.operation()) : state;
         return begin(
@@ -402,7 +402,10 @@ final class Evolution {
                         e.affirmedAt()));
     }
 
-    /** What it had on the timeline of the leader before; of one that had its own already, nobody knows where that began. */
+    /**
+     * The candidate's position on the old primary's timeline. If it is on a timeline of its own already, the fork point
+     * is unknown.
+     */
     private static Optional<Lsn> inherited(ClusterState state, FailoverStarted e) {
         if (e.restored().isPresent() || state.leader().isEmpty()) {
             return Optional.empty();
@@ -419,7 +422,7 @@ final class Evolution {
                         .flatMap(CandidateVerdict::received);
     }
 
-    /** Nobody can take over, so the old leader may be tried again, though it was in vain before. */
+    /** No standby can be promoted, so the old primary may be tried again although it has failed before. */
     private static ClusterState onRevocationAbandoned(ClusterState state, RevocationAbandoned e) {
         return state.change()
                 .filter(isOperation(e.operation()))
@@ -508,7 +511,7 @@ final class Evolution {
         return next.build();
     }
 
-    /** Nobody else has the data that was restored: they are no candidates before they have come to it. */
+    /** Only the new primary has the restored data, so the others are no candidates until they have rejoined. */
     private static ClusterState afterRestore(ClusterState state, Instant at) {
         var restored = state.change()
                 .filter(change -> change instanceof LeadershipChange.Failover failover

@@ -12,11 +12,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * An instance as the journal knows it.
+ * An instance as the journal records it.
  *
  * @param since when {@code membership} became what it is
- * @param ailment what it suffers from although it runs
- * @param task what an operator, or the policy, wants done to it and is not done yet
+ * @param ailment its health condition, although it runs
+ * @param task the unfinished task that an operator or the failover policy has started
  * @param lastRebuild the id of its last rewind or clone that is in the journal
  * @param integrity its jobs, drills and damaged pages; absent if there are none
  * @param lastDiskStep the time of its last {@link DiskStep} that is in the journal

@@ -8,10 +8,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Work on one instance that was begun and will end.
+ * A running task on one instance.
  *
- * @param operation the id by which the agent knows whether it did this already
- * @param restoration what a restore is to make
+ * @param operation by which the agent recognizes a task that it has already done
+ * @param restoration the target of a restore
  * @param afterCrash true for the restart of a crashed primary, which has no clients to drain; absent otherwise
  */
 public record InstanceTask(

@@ -10,10 +10,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Who leads, by which epoch, on which timeline, and since when.
+ * The primary, with its epoch and timeline.
  *
- * @param begins what WAL it had when it took over: up to there, at least, it is the same as that of the leader before; absent when nobody
- *     knows
+ * @param begins its WAL position when it was promoted, up to which it has the same WAL as its predecessor; absent if
+ *     unknown
  * @param unfinished the failover that promoted it, until a write has been acknowledged
  */
 @Withers
@@ -26,7 +26,7 @@ public record Leadership(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<LeadershipChange> unfinished)
         implements LeadershipBuilder.With {
 
-    /** Whose failover, if there was one, is complete. */
+    /** Without an unfinished failover. */
     public Leadership(InstanceId instance, Epoch epoch, Timeline timeline, Instant since, Optional<Lsn> begins) {
         this(instance, epoch, timeline, since, begins, Optional.empty());
     }

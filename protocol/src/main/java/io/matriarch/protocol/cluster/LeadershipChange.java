@@ -13,7 +13,7 @@ import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A change of leader that was begun and has not ended. At most one at a time. */
+/** A change of primary in progress. There is at most one at a time. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = LeadershipChange.Bootstrap.class, name = "bootstrap"),
@@ -28,23 +28,23 @@ public sealed interface LeadershipChange {
     /** The epoch that the new leader takes. */
     Epoch epoch();
 
-    /** Whom it is about: who shall lead; of a revocation, from whom leadership is taken. */
+    /** The candidate; in a {@link Revocation}, the old primary. */
     InstanceId subject();
 
     Instant startedAt();
 
-    /** When it last came a step further. */
+    /** The time of its last progress. */
     default Instant lastStepAt() {
         return startedAt();
     }
 
-    /** What WAL who shall lead has from who led, at least, as far as that is known. */
+    /** The position up to which the candidate is known to have the old primary's WAL. */
     @JsonIgnore
     default Optional<Lsn> inherited() {
         return Optional.empty();
     }
 
-    /** The first leader is being made from nothing. */
+    /** The first primary is being created. */
     record Bootstrap(OperationId operation, Epoch epoch, InstanceId to, Instant startedAt) implements LeadershipChange {
         @Override
         public InstanceId subject() {
@@ -53,12 +53,12 @@ public sealed interface LeadershipChange {
     }
 
     /**
-     * The standbys of a leader that is suspected are taken away from it, so that it can acknowledge nothing any more, whatever it
-     * believes. Becomes a failover once enough of them have pledged.
+     * The synchronous standbys are being detached from a suspected primary, so that it cannot acknowledge any commit.
+     * It becomes a failover once enough of them have detached.
      *
-     * @param standbys whose acknowledgements it may count
+     * @param standbys the old primary's standby record
      * @param recordedAt the revision of etcd's store at which that was recorded
-     * @param failedAt the last moment at which {@code from} was known to be well
+     * @param failedAt when {@code from} was last known to be healthy
      * @param suspectedAt when the suspicion began
      * @param candidate the standby that an operator has named; it is promoted unless another has more WAL
      */
@@ -82,15 +82,16 @@ public sealed interface LeadershipChange {
     /**
      * A failed leader is being replaced.
      *
-     * @param from who led before; absent when nobody did
-     * @param failedAt the last moment at which {@code from} was known to be well
+     * @param from the old primary, if there was one
+     * @param failedAt when {@code from} was last known to be healthy
      * @param suspectedAt when the suspicion began
-     * @param revokedAt the revision at which the record was written that the pledges were counted against; absent when there was
-     *     no revocation
-     * @param restored what the data of {@code to} was restored to under this operation; it takes that first
-     * @param shared what WAL {@code to} has from {@code from}, where that is certain
-     * @param received what it had said that it has, when it was chosen
-     * @param affirmedAt the revision of etcd's store at which {@code from} had last said that it leads on, by what was known then
+     * @param revokedAt the revision of the standby record against which the detached standbys were counted; absent if
+     *     none were detached
+     * @param restored the target to which this operation has restored data on {@code to}, which first puts them in
+     *     place
+     * @param shared the WAL that {@code to} is known to have from {@code from}
+     * @param received the position that {@code to} had reported when it was chosen
+     * @param affirmedAt the last known revision of etcd's store at which {@code from} confirmed that it is the primary
      * @param upstream set where this promotes a standby cluster: the server that it has followed
      */
     record Failover(
@@ -150,9 +151,9 @@ public sealed interface LeadershipChange {
     }
 
     /**
-     * A healthy leader hands over.
+     * A planned change away from a healthy primary.
      *
-     * @param preparedAt when {@code from} had written a checkpoint; until then it leads as ever
+     * @param preparedAt when {@code from} finished its checkpoint; until then it serves as usual
      * @param stoppedAt the end of WAL of {@code from} once it has stopped; absent until then
      */
     record Switchover(
@@ -165,7 +166,7 @@ public sealed interface LeadershipChange {
             Optional<StoppedAt> stoppedAt)
             implements LeadershipChange {
 
-        /** The order has been given, and nothing else. */
+        /** One that has only been ordered. */
         public static Switchover begun(
                 OperationId operation, Epoch epoch, InstanceId from, InstanceId to, Instant startedAt) {
             return new Switchover(operation, epoch, from, to, startedAt, Optional.empty(), Optional.empty());
@@ -189,7 +190,7 @@ public sealed interface LeadershipChange {
             return stoppedAt.map(StoppedAt::endOfWal);
         }
 
-        /** Whether the old leader still leads as if nothing was, and may be spared all of it. */
+        /** Whether the old primary still serves as usual, so that an abort would not affect it. */
         @JsonIgnore
         public boolean isBeingPrepared() {
             return preparedAt.isEmpty() && stoppedAt.isEmpty();

@@ -1,13 +1,11 @@
 package io.matriarch.protocol.cluster;
 
-/** Whether a cluster is ours. */
+/** Whether Matriarch manages a cluster. */
 public enum Lifecycle {
-    /** Nobody has declared it. */
+    /** It was never declared. */
     UNKNOWN,
-    /** Declared and kept. */
     MANAGED,
-    /** Being let go. */
+    /** It is being removed. */
     LEAVING,
-    /** Let go. */
     REMOVED
 }

@@ -4,8 +4,8 @@ package io.matriarch.protocol.cluster;
 public enum Membership {
     /** Declared, and never seen streaming: being built. No candidate. */
     EXPECTED,
-    /** Leads, or has streamed, caught up and been confirmed by the primary. */
+    /** It is the primary, or has streamed and caught up as confirmed by the primary. */
     JOINED,
-    /** Had joined and is out of touch, or has not streamed since. */
+    /** It had joined, and is unreachable or has not streamed since. */
     LOST
 }

@@ -3,5 +3,5 @@ package io.matriarch.protocol.cluster;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
 
-/** The whole cluster is being let go. */
+/** The removal of the whole cluster. */
 public record Removal(OperationId operation, boolean deleteData, Instant startedAt) {}

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Parameters that are being brought to all instances, one after the other.
+ * A parameter change or a rolling restart that goes through the instances one at a time.
  *
- * @param turns who was taken away for a moment since it began
+ * @param turns the instances that it has restarted or switched away from
  * @param restart present for a rolling restart or a minor upgrade
  */
 public record Rollout(
@@ -35,11 +35,11 @@ public record Rollout(
     }
 
     /**
-     * What became of one instance.
+     * The step of one instance.
      *
-     * @param operation the restart, or the change of leader after which it starts anew
-     * @param times how often it was its turn
-     * @param failure why it did not work out
+     * @param operation the restart, or the switchover that restarts it
+     * @param times how often it was attempted
+     * @param failure why it failed
      */
     public record Turn(
             OperationId operation,
@@ -73,7 +73,7 @@ public record Rollout(
         return new RolloutAbandoned(operation, reason + left, restart.map(RestartPlan::scope), at);
     }
 
-    /** When something was begun last. */
+    /** When the last step began. */
     public Instant lastStepAt() {
         return turns.values().stream().map(Turn::at).max(Instant::compareTo).orElse(startedAt);
     }
@@ -83,7 +83,7 @@ public record Rollout(
         return with(instance, new Turn(by, before + 1, at, Optional.empty()));
     }
 
-    /** Fails the turn that {@code by} is; nothing happens when it is none of these. */
+    /** Marks the step with operation {@code by} as failed, if there is one. */
     Rollout fails(OperationId by, String why) {
         var next = this;
         for (var entry : turns.entrySet()) {

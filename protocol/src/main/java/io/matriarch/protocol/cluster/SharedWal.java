@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * WAL that the next leader has from the last one. Another standby that has streamed from that one too, and ends no later on the same
- * timeline, has nothing that the next leader has not: it can stream from there without a question.
+ * The WAL that a new primary has from the old one. Another standby of the old primary whose WAL ends no later on the
+ * same timeline has not diverged, so it can stream from the new primary without a check.
  *
- * @param epoch in which the last leader led
- * @param end where it ended on the next leader, which received nothing more
- * @param complete who else has all of it, to the same end; absent where nobody is known to
+ * @param epoch of the old primary
+ * @param end the end of that WAL on the new primary, which has received nothing more
+ * @param complete the other standbys that have exactly this WAL; absent if none is known to
  */
 public record SharedWal(
         Epoch epoch,
@@ -26,12 +26,12 @@ public record SharedWal(
         complete = complete.map(List::copyOf);
     }
 
-    /** WAL that perhaps nobody else has. */
+    /** WAL that no other standby is known to have. */
     public SharedWal(Epoch epoch, Timeline timeline, Lsn end) {
         this(epoch, timeline, end, Optional.empty());
     }
 
-    /** The same, where these have all of it, too. */
+    /** The same with other standbys that have all of it. */
     public SharedWal with(List<InstanceId> others) {
         return new SharedWal(epoch, timeline, end, Optional.of(others).filter(some -> !some.isEmpty()));
     }

@@ -10,11 +10,12 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Whose acknowledgements the leader of an epoch may count, as it stands in etcd. Changed there before the leader's PostgreSQL
- * follows it; so while it changes, any of these sets may be the one that is in force, and a revocation has to satisfy all of them.
+ * The synchronous standbys of an epoch's primary, as recorded in etcd. The record changes before PostgreSQL's
+ * configuration does. During a change any of its sets may be in force, so a failover has to detach enough standbys of
+ * each.
  *
- * @param former the sets before {@code current}, oldest first, until it is certain that PostgreSQL counts by them no more, and that
- *     all that was acknowledged by them is held by a quorum of {@code current}
+ * @param former the sets before {@code current}, oldest first. They stay until PostgreSQL is certain not to use them,
+ *     and a quorum of {@code current} has every commit that they have acknowledged
  */
 public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> former) {
 
@@ -22,16 +23,17 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
         former = List.copyOf(former);
     }
 
-    /** A set that nobody is leaving. */
+    /** A record without a change in progress. */
     public static StandbyRecord settled(Epoch epoch, StandbySet set) {
         return new StandbyRecord(epoch, set, List.of());
     }
 
     /**
-     * On the way to {@code next}, from wherever it is. PostgreSQL's processes change over one by one. Each goes by the number that it
-     * knows, and counts whomever any of them counts; so meanwhile the least number may be enough, of all of them together.
+     * The record during a change to {@code next}. PostgreSQL's processes reload one by one, and each combines its own k
+     * with the standbys that any of them takes for synchronous. So meanwhile the smallest k of all the sets' standbys
+     * together may be enough.
      *
-     * @param leader who counts: never itself, though the one before it may have counted it
+     * @param leader the primary, which is never its own standby, although its predecessor's sets may list it
      */
     public StandbyRecord towards(StandbySet next, InstanceId leader) {
         var before = new ArrayList<>(inForce());
@@ -47,10 +49,10 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
     }
 
     /**
-     * A new leader's: what the one before it acknowledged is on the new leader, and perhaps on none of its standbys yet. So the sets
-     * of the one before stay in force until they have it.
+     * The record of a new primary. It has the commits that its predecessor acknowledged, but its standbys may not, so
+     * the predecessor's sets stay in force until they do.
      *
-     * @param before the record of the leadership before; absent when that acknowledged without standbys
+     * @param before the predecessor's record; absent if that had no synchronous standbys
      */
     public static StandbyRecord succeeding(Optional<StandbyRecord> before, Epoch epoch, StandbySet set) {
         var sets = before.map(StandbyRecord::inForce).orElse(List.of(StandbySet.NONE));
@@ -74,7 +76,7 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
                         former.stream().map(widened).toList());
     }
 
-    /** The way is behind it. */
+    /** The record once the change is complete. */
     public StandbyRecord arrived() {
         return settled(epoch, current);
     }
@@ -84,7 +86,7 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
         return former.isEmpty();
     }
 
-    /** Every set by which the leader may be counting. */
+    /** Every set that the primary may be using. */
     public List<StandbySet> inForce() {
         if (isSettled()) {
             return List.of(current);
@@ -94,12 +96,12 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
         return List.copyOf(sets);
     }
 
-    /** Whether these pledges take every acknowledgement away from the leader of this epoch. */
+    /** Whether the primary can acknowledge no commit once these standbys have detached. */
     public boolean isRevokedBy(Collection<InstanceId> pledged) {
         return inForce().stream().allMatch(set -> set.isRevokedBy(pledged));
     }
 
-    /** The arithmetic for people: how many pledges are needed of whom, and how many there are. */
+    /** A message that says how many standbys of each set have to detach, and how many can. */
     public String arithmetic(Collection<InstanceId> pledged) {
         return String.join(
                 "; ",

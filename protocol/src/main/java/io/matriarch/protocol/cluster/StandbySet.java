@@ -9,16 +9,18 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The standbys of which {@code acknowledgements} have to have a write on disk before a client hears of it:
- * {@code synchronous_standby_names = ANY k (n standbys)}. With n standbys and k acknowledgements, n-k+1 standbys that take
- * nothing more from a primary keep it from acknowledging anything, and at least one of them has all that it ever acknowledged
- * (docs/quorum.md).
+ * The synchronous standbys, of which {@code acknowledgements} have to flush a commit before it returns: {@code
+ * synchronous_standby_names = ANY k (n standbys)}. Once n-k+1 of them have detached, the primary can acknowledge no
+ * commit, and at least one of them has every commit that it has acknowledged (docs/quorum.md).
  *
  * @param acknowledgements k; 0 only when there is no standby
  */
 public record StandbySet(int acknowledgements, SortedSet<InstanceId> standbys) {
 
-    /** Nobody has to acknowledge anything: before the first standby streams, or with {@code pg_sync_strict: false}. Nobody can take over from it, either. */
+    /**
+     * No synchronous standby: before the first one streams, or with {@code pg_sync_strict: false}. No failover is
+     * possible then.
+     */
     public static final StandbySet NONE = new StandbySet(0, new TreeSet<>());
 
     public StandbySet {
@@ -58,7 +60,7 @@ public record StandbySet(int acknowledgements, SortedSet<InstanceId> standbys) {
         return standbys.isEmpty();
     }
 
-    /** How many of these standbys have to be taken away from a primary before another may lead: n-k+1. */
+    /** How many of these standbys have to detach before another instance may be promoted: n-k+1. */
     public int pledgesNeeded() {
         return standbys.size() - acknowledgements + 1;
     }
@@ -68,12 +70,12 @@ public record StandbySet(int acknowledgements, SortedSet<InstanceId> standbys) {
         return (int) standbys.stream().filter(some::contains).count();
     }
 
-    /** Whether these pledges take every acknowledgement away from a primary. No pledges do when nobody has to acknowledge. */
+    /** Whether the primary can acknowledge no commit once these standbys have detached. Never true for an empty set. */
     public boolean isRevokedBy(Collection<InstanceId> pledged) {
         return !isEmpty() && count(pledged) >= pledgesNeeded();
     }
 
-    /** The set of a new leader that takes over from one that has stopped: that one comes into it, the new leader goes. */
+    /** The set after a switchover: the old primary enters it, and the new one leaves it. */
     public StandbySet afterSwitchover(InstanceId from, InstanceId to) {
         var next = new TreeSet<>(standbys);
         next.add(from);
@@ -81,7 +83,7 @@ public record StandbySet(int acknowledgements, SortedSet<InstanceId> standbys) {
         return of(next);
     }
 
-    /** These without one: nobody acknowledges its own writes. */
+    /** This set without {@code leader}, which cannot be its own standby. */
     public StandbySet without(InstanceId leader) {
         var others = new TreeSet<>(standbys);
         others.remove(leader);

@@ -3,9 +3,9 @@ package io.matriarch.protocol.cluster;
 import java.time.Instant;
 
 /**
- * Why nothing is done although the leader is suspected; recorded once for each reason.
+ * Why no failover starts although the primary is suspected. Each reason is recorded once.
  *
  * @param code a stable word for the reason, such as {@code lease-held}
- * @param sentence the reason for people
+ * @param sentence the message for it
  */
 public record Standstill(String code, String sentence, Instant since) {}

@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The leader does not look well.
+ * The primary appears unhealthy.
  *
- * @param lastWellAt the last moment at which it did
+ * @param lastWellAt when it was last known to be healthy
  * @param since when the suspicion began
  * @param restartOrdered whether a restart in place was tried since
- * @param triedInVain who was to lead since and did not, the last one last
- * @param standstills why nothing was done since, or since the last change was begun: when each reason was last recorded
+ * @param triedInVain the candidates whose promotion has failed since, the latest last
+ * @param standstills why no failover has started since then, or since the last change began: the last record of each
+ *     reason
  */
 public record Suspicion(
         Instant lastWellAt,
@@ -36,7 +37,7 @@ public record Suspicion(
         return standstills.stream().filter(s -> s.code().equals(code)).findFirst();
     }
 
-    /** Whether {@code instance} was the last that was to lead and did not. */
+    /** Whether {@code instance} is the last candidate whose promotion has failed. */
     public boolean isLastTried(InstanceId instance) {
         return !triedInVain.isEmpty() && triedInVain.getLast().equals(instance);
     }

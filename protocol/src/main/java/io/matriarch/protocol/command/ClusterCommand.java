@@ -16,7 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** What somebody asks of one cluster. */
+/** A request to one cluster. */
 public sealed interface ClusterCommand {
 
     /** The word for it in messages and records. */
@@ -62,18 +62,18 @@ public sealed interface ClusterCommand {
     }
 
     /**
-     * Make the cluster what {@code spec} says: register it, add instances, change settings. Instances that the spec lacks stay:
-     * only {@link RemoveInstance} lets one go.
+     * Apply {@code spec}: register the cluster, add instances and change settings. Instances that the spec lacks stay;
+     * only {@link RemoveInstance} removes one.
      */
     record Apply(ClusterSpec spec) implements ClusterCommand {}
 
     /** Build one more instance. */
     record AddInstance(InstanceSpec instance) implements ClusterCommand {}
 
-    /** Stop an instance and let it go; its data stays unless {@code deleteData}. */
+    /** Stop and remove an instance; its data stays unless {@code deleteData}. */
     record RemoveInstance(InstanceId instance, boolean deleteData) implements ClusterCommand {}
 
-    /** Stop all instances and let the cluster go; its data stays unless {@code deleteData}. */
+    /** Stop all instances and remove the cluster; its data stays unless {@code deleteData}. */
     record RemoveCluster(boolean deleteData) implements ClusterCommand {}
 
     /** Take over the running servers of {@code spec} in place. */
@@ -82,30 +82,30 @@ public sealed interface ClusterCommand {
     /** Stop managing the cluster, and leave PostgreSQL running. */
     record Release(boolean toPatroni) implements ClusterCommand {}
 
-    /** Hand over to {@code candidate}, or to the best, with nothing lost. */
+    /** Switch over to {@code candidate}, or to the best standby, without losing a commit. */
     record Switchover(Optional<InstanceId> candidate) implements ClusterCommand {}
 
     /**
-     * Replace the leader without its help.
+     * Promote a standby without the primary's cooperation.
      *
      * @param force also when more than {@code pg_rpo} bytes may be lost; never without fencing
      */
     record Failover(Optional<InstanceId> candidate, boolean force) implements ClusterCommand {}
 
-    /** Decide no failover until {@link Resume}. */
+    /** Suspend automatic failover until {@link Resume}. */
     record Pause(
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff) implements ClusterCommand {
 
-        /** Agents go on with their work. */
+        /** Without hands-off. */
         public Pause() {
             this(Optional.empty());
         }
     }
 
-    /** Decide failovers again. */
+    /** Resume automatic failover. */
     record Resume() implements ClusterCommand {}
 
-    /** Stop PostgreSQL on an instance and start it as what it was. */
+    /** Restart PostgreSQL on an instance, keeping its role. */
     record Restart(InstanceId instance) implements ClusterCommand {}
 
     /**
@@ -130,7 +130,7 @@ public sealed interface ClusterCommand {
     /** Record the refusal of a request whose sender cannot be answered, such as a key that patronictl has written to etcd. */
     record Unsupported(String name, String reason) implements ClusterCommand {}
 
-    /** Replace a replica's data directory by a fresh copy of the leader's. */
+    /** Replace a replica's data directory with a fresh clone. */
     record Reinit(InstanceId instance) implements ClusterCommand {}
 
     /** Start, confirm or roll back a major upgrade. A rehearsal is recorded, so {@link UpgradeRequest.Start} asks for that. */
@@ -157,9 +157,10 @@ public sealed interface ClusterCommand {
     }
 
     /**
-     * Lead on with data of another time. It is made beside the server, which goes on meanwhile.
+     * A point-in-time recovery. It runs in a separate data directory while the cluster stays online, and the result is
+     * then promoted.
      *
-     * @param instance where; who has the backups when absent, first of all the leader
+     * @param instance where it runs; if absent, on an instance that has the backups, preferably the primary
      */
     record Restore(Optional<InstanceId> instance, Restoration restoration) implements ClusterCommand {}
 

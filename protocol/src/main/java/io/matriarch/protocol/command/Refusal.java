@@ -28,7 +28,9 @@ public sealed interface Refusal {
         };
     }
 
-    /** Whether it tells something of the cluster, for the journal, rather than of a slip of whoever asked. */
+    /**
+     * Whether it belongs in the journal: it says something about the cluster, and is not merely the caller's mistake.
+     */
     default boolean isWorthRecording() {
         return switch (this) {
             case NotReady r -> true;
@@ -47,7 +49,7 @@ public sealed interface Refusal {
         };
     }
 
-    /** The reason for people, with names and values. */
+    /** The message, with names and values. */
     default String sentence() {
         return switch (this) {
             case NoSuchCluster r -> "cluster %s does not exist".formatted(r.cluster());
@@ -76,7 +78,7 @@ public sealed interface Refusal {
         };
     }
 
-    /** Nobody declared it, or it was removed. */
+    /** The cluster was never declared, or was removed. */
     record NoSuchCluster(ClusterName cluster) implements Refusal {}
 
     /** No instance of that name belongs to the cluster. */
@@ -103,10 +105,10 @@ public sealed interface Refusal {
         }
     }
 
-    /** Something else is being done to the same thing. */
+    /** A conflicting operation is in progress. */
     record Busy(String what, OperationId operation) implements Refusal {}
 
-    /** Nobody can take the lead, with a reason for each instance. */
+    /** No instance is eligible for promotion; there is a reason for each. */
     record NoCandidate(List<String> reasons) implements Refusal {
         public NoCandidate {
             reasons = List.copyOf(reasons);
@@ -119,7 +121,7 @@ public sealed interface Refusal {
     /** The command is for replicas. */
     record LeadsTheCluster(InstanceId instance) implements Refusal {}
 
-    /** It is as asked already: paused twice, resumed while not paused. */
+    /** The requested state holds already, as for a second pause. */
     record NothingToDo(String why) implements Refusal {}
 
     /** It is not certain that the old leader cannot write. */

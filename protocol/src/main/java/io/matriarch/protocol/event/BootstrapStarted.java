@@ -5,6 +5,6 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
 
-/** The first leader is being made: initdb, or adoption of the data directory it already has. */
+/** The first primary is being created, by initdb or from its existing data directory. */
 public record BootstrapStarted(OperationId operation, Epoch epoch, InstanceId leader, Instant at)
         implements ClusterEvent {}

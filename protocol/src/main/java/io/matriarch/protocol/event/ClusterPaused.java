@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * No failover is decided from now on.
+ * Automatic failover is suspended.
  *
  * @param handsOff true if agents also start and reconfigure nothing; absent otherwise
  */
@@ -13,7 +13,7 @@ public record ClusterPaused(
         Instant at,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff) implements ClusterEvent {
 
-    /** Agents go on with their work. */
+    /** Without hands-off. */
     public ClusterPaused(Instant at) {
         this(at, Optional.empty());
     }

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The cluster is ours no more. Data stays on the nodes unless {@code dataDeleted}.
+ * The cluster is not managed any more. Data stays on the nodes unless {@code dataDeleted}.
  *
  * @param retires true where this ends the incarnations of its members; absent where they may run on
  */

@@ -2,5 +2,5 @@ package io.matriarch.protocol.event;
 
 import java.time.Instant;
 
-/** Failovers are decided again. */
+/** Automatic failover is resumed. */
 public record ClusterResumed(Instant at) implements ClusterEvent {}

@@ -17,15 +17,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A failover was decided. No agent has heard of it before this was in the journal. In durability mode async it is written as ever. So is
- * the end of a restore: the new leader leads with other data.
+ * A failover was decided. No agent is told before this is in the journal. It also ends a restore, by promoting the
+ * restored data.
  *
- * @param standbys in quorum mode, whose acknowledgements the new leader needs
- * @param revokedAt after a revocation, the revision at which the record was written that the pledges were counted against
- * @param restored what its data was restored to under this operation
- * @param shared what WAL it has from the old leader, where that is certain
- * @param affirmedAt the revision of etcd's store at which the old leader had last said that it leads on, as far as that was known: when it has
- *     said so again, the choice was made by what is over
+ * @param standbys in quorum mode, the new primary's synchronous standbys
+ * @param revokedAt the revision of the standby record against which the detached standbys were counted
+ * @param restored the target to which this operation has restored the candidate's data
+ * @param shared the WAL that the candidate is known to have from the old primary
+ * @param affirmedAt the last known revision of etcd's store at which the old primary confirmed that it is the primary;
+ *     a later confirmation makes the choice of the candidate outdated
  * @param possibleLoss absent for a restore, in a standby cluster, and where a primary is only confirmed in a new epoch
  */
 @Withers
@@ -159,17 +159,17 @@ public record FailoverStarted(
         return withPossibleLoss(Optional.of(loss));
     }
 
-    /** The same of a leader that has so much of the old one's WAL. */
+    /** The same with the WAL that the candidate has from the old primary. */
     public FailoverStarted having(Optional<SharedWal> wal) {
         return with(wal, affirmedAt);
     }
 
-    /** The same, by what etcd had of the old leader at that revision. */
+    /** The same with the revision of the old primary's last confirmation. */
     public FailoverStarted affirmedAt(Optional<Long> revision) {
         return with(shared, revision);
     }
 
-    /** The same where no operator has asked for it, and why it is done. */
+    /** The same as an automatic failover with that reason. */
     public FailoverStarted because(String why) {
         return with().reason(why)
                 .evidence(evidence.stream()

@@ -56,7 +56,7 @@ public enum HandoverStep {
         };
     }
 
-    /** What is being done, for people. */
+    /** The message that describes the step. */
     public String sentence() {
         return sentence;
     }

@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * An instance that runs suffers from something that its running does not show, or does so no more.
+ * A running instance has a health condition, or is healthy again.
  *
- * @param ailment what from, in words; absent when it is well again
+ * @param ailment the condition's text; absent if it is healthy
  */
 public record InstanceHealthChanged(InstanceId instance, Optional<String> ailment, Instant at)
         implements ClusterEvent {}

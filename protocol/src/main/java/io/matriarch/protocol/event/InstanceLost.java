@@ -3,5 +3,5 @@ package io.matriarch.protocol.event;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
 
-/** An instance that had joined is out of touch or streams no more. */
+/** An instance that had joined is unreachable, or has stopped streaming. */
 public record InstanceLost(InstanceId instance, String reason, Instant at) implements ClusterEvent {}

@@ -3,5 +3,5 @@ package io.matriarch.protocol.event;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.time.Instant;
 
-/** An instance goes on where it is, and is to be used otherwise: another role, other tags. */
+/** An instance was given another role or other tags. */
 public record InstanceRedeclared(InstanceSpec instance, Instant at) implements ClusterEvent {}

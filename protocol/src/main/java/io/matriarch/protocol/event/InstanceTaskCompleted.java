@@ -4,5 +4,5 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
 
-/** Work on one instance is done. */
+/** A task on one instance has succeeded. */
 public record InstanceTaskCompleted(OperationId operation, InstanceId instance, Instant at) implements ClusterEvent {}

@@ -4,6 +4,6 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
 
-/** Work on one instance failed for good, and why. */
+/** A task on one instance has failed, and is not retried. */
 public record InstanceTaskFailed(OperationId operation, InstanceId instance, String reason, Instant at)
         implements ClusterEvent {}

@@ -8,10 +8,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Work on one instance was begun.
+ * A task on one instance has begun.
  *
- * @param reason why, where nobody asked for just that
- * @param restoration what a restore is to make
+ * @param reason present unless an operator asked for this very task
+ * @param restoration the target of a restore
  */
 public record InstanceTaskStarted(
         OperationId operation,
@@ -22,19 +22,19 @@ public record InstanceTaskStarted(
         Instant at)
         implements ClusterEvent {
 
-    /** Somebody asked for it. */
+    /** One that an operator has asked for. */
     public InstanceTaskStarted(OperationId operation, InstanceId instance, TaskKind kind, Instant at) {
         this(operation, instance, kind, Optional.empty(), Optional.empty(), at);
     }
 
-    /** Data of another time is made beside the server. */
+    /** A point-in-time recovery in a separate data directory. */
     public static InstanceTaskStarted restore(
             OperationId operation, InstanceId instance, Restoration restoration, Instant at) {
         return new InstanceTaskStarted(
                 operation, instance, TaskKind.RESTORE, Optional.empty(), Optional.of(restoration), at);
     }
 
-    /** The same, and says why. */
+    /** The same with a reason. */
     public InstanceTaskStarted because(String why) {
         return new InstanceTaskStarted(operation, instance, kind, Optional.of(why), restoration, at);
     }

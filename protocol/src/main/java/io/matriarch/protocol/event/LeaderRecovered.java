@@ -8,9 +8,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The suspicion has passed without a change of leader; or a leader is heard for the first time since it was promoted.
+ * The suspicion has ended without a change of primary, or a primary has reported for the first time since its
+ * promotion.
  *
- * @param timeline on which it writes, where the journal had another: when it was promoted nobody heard of it
+ * @param timeline the one that it writes, if the journal has another because the promotion was not reported
  */
 public record LeaderRecovered(
         Epoch epoch,

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The policy restarts the leader's PostgreSQL in place rather than to lose what only its disk has. */
+/** The failover policy restarts the primary in place, so as not to lose commits that only its disk has. */
 public record LeaderRestartOrdered(
         OperationId operation,
         Epoch epoch,

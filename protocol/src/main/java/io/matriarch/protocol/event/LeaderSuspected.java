@@ -6,7 +6,7 @@ import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
 import java.util.List;
 
-/** The leader does not look well; the clock of the outage starts at {@code lastWellAt}. */
+/** The primary appears unhealthy. The outage counts from {@code lastWellAt}. */
 public record LeaderSuspected(Epoch epoch, InstanceId leader, Instant lastWellAt, List<Evidence> evidence, Instant at)
         implements ClusterEvent {
 

@@ -26,9 +26,11 @@ import java.util.TreeSet;
  * @param orders all steps that are outstanding from now on
  * @param summary what happens now, for people
  * @param endOfWal where the WAL of the old version ends, once the primary has stopped
- * @param failure why the upgrade is aborted, or what has gone wrong after it; where a primary is about to start, the commits that it lacks
- * @param primary who leads from now on, with which data
- * @param clonesDiffering true if, at the abort that {@code failure} describes, other standbys have confirmed the primary's files, so those that differ are cloned
+ * @param failure why the upgrade is aborted, or what has gone wrong after it; where a primary is about to start, the
+ *     commits that it lacks
+ * @param primary the primary from now on, and its data
+ * @param clonesDiffering true if, at the abort that {@code failure} describes, other standbys have confirmed the
+ *     primary's files, so those that differ are cloned
  */
 public record MajorUpgradeAdvanced(
         OperationId operation,

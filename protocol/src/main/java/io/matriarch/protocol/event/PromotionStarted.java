@@ -7,10 +7,10 @@ import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Instant;
 
 /**
- * A standby cluster is to accept writes of its own from now on: its leader is promoted in this epoch. Ends as a failover does.
+ * A standby cluster is being promoted: its leader becomes a primary in this epoch. It ends as a failover does.
  *
- * @param leader who leads until then, and after
- * @param from whom it has followed
+ * @param leader the standby leader, which becomes the primary
+ * @param from the upstream that it has followed
  */
 public record PromotionStarted(
         OperationId operation, Epoch epoch, InstanceId leader, UpstreamSpec from, String reason, Instant at)

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The standbys are taken away from a leader that is suspected: they pledge {@code epoch}, and it can acknowledge nothing any more.
- * {@link FailoverStarted} of the same operation follows once enough of them have.
+ * The synchronous standbys are being detached from a suspected primary: they persist {@code epoch}, so that it cannot
+ * acknowledge any commit. {@link FailoverStarted} of the same operation follows once enough of them have.
  *
- * @param standbys whose acknowledgements the leader may count, as recorded in etcd at revision {@code recordedAt}
+ * @param standbys the primary's standby record, as stored in etcd at revision {@code recordedAt}
  */
 @Withers
 public record RevocationStarted(

@@ -6,7 +6,7 @@ import io.matriarch.protocol.spec.RestartScope;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Nobody else is restarted: PostgreSQL refuses a parameter, or an instance did not come back. */
+/** A rollout is aborted, for example because PostgreSQL rejects a parameter or an instance did not come back. */
 public record RolloutAbandoned(
         OperationId operation,
         String reason,

@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * Every instance that can be reached has the declared parameters.
  *
- * @param restarted who was restarted for that, in the order of their names
+ * @param restarted the instances that were restarted, sorted by name
  * @param scope present for a rolling restart or a minor upgrade
  */
 public record RolloutCompleted(

@@ -8,10 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Other parameters of PostgreSQL are brought to all instances: read anew where that is enough, by a restart of one instance after the
- * other where it is not.
+ * A rollout has begun. It reloads the parameters where that is enough, and otherwise restarts one instance at a time.
  *
- * @param parameters the names of those that are declared otherwise than before; empty when it is about what a restart still waits for
+ * @param parameters the names of the changed parameters; empty if it only applies pending restarts
  * @param restart present if an operator has asked for a rolling restart or a minor upgrade
  */
 public record RolloutStarted(

@@ -4,5 +4,5 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import java.time.Instant;
 
-/** The leader of {@code epoch} shall count the acknowledgements of these standbys. How it gets there is its agent's part. */
+/** The primary of {@code epoch} is to have these synchronous standbys. Its agent chooses the steps. */
 public record StandbySetChosen(Epoch epoch, StandbySet standbys, String reason, Instant at) implements ClusterEvent {}

@@ -4,6 +4,6 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
 
-/** The switchover did not work out; the old leader is asked to lead again, in a higher epoch, when it had stopped. */
+/** The switchover is aborted. If the old primary had stopped, it is started again in a higher epoch. */
 public record SwitchoverAbandoned(OperationId operation, Epoch epoch, String reason, Instant at)
         implements ClusterEvent {}

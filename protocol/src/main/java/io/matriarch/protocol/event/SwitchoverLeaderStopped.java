@@ -5,6 +5,6 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
 
-/** The old leader has shut down and given up the lease. */
+/** The old primary has shut down and released its lease. */
 public record SwitchoverLeaderStopped(OperationId operation, InstanceId from, Lsn endOfWal, Instant at)
         implements ClusterEvent {}

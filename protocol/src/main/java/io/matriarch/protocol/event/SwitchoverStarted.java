@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A healthy leader is asked to hand over.
+ * A switchover has begun.
  *
- * @param reason why, where nobody asked for it
+ * @param reason present unless an operator asked for it
  * @param closedPrimary true if the cause is that no standby can open a new connection to the primary
  */
 public record SwitchoverStarted(
@@ -56,7 +56,7 @@ public record SwitchoverStarted(
                 operation, epoch, from, to, candidates, reason, Optional.empty(), at, closedPrimary);
     }
 
-    /** Somebody asked for it. */
+    /** One that an operator has asked for. */
     public SwitchoverStarted(
             OperationId operation,
             Epoch epoch,
@@ -67,7 +67,7 @@ public record SwitchoverStarted(
         this(operation, epoch, from, to, candidates, Optional.empty(), at);
     }
 
-    /** The same, and says why. */
+    /** The same with a reason. */
     public SwitchoverStarted because(String why) {
         return new SwitchoverStarted(
                 operation, epoch, from, to, candidates, Optional.of(why), inputs, at, closedPrimary);

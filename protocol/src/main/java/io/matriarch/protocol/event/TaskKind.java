@@ -4,21 +4,21 @@ import io.matriarch.protocol.spec.BackupType;
 
 /** What is done to one instance. */
 public enum TaskKind {
-    /** PostgreSQL is stopped, if it runs, and started as what it was. */
+    /** PostgreSQL is stopped, if it runs, and started in the same role. */
     RESTART,
-    /** The data directory is replaced by a fresh copy of the leader's. */
+    /** The data directory is replaced with a fresh clone. */
     REINIT,
     /** PostgreSQL is stopped and the agent retires; data stays on the node. */
     REMOVE,
-    /** As {@link #REMOVE}, and the data directory is deleted: somebody said so explicitly. */
+    /** As {@link #REMOVE}, and the data directory is deleted at an operator's explicit request. */
     REMOVE_WITH_DATA,
-    /** All of the leader is copied into the repository of backups. */
+    /** A full backup of the primary. */
     BACKUP_FULL,
-    /** What has changed since the last full backup is. */
+    /** A backup of what has changed since the last full one. */
     BACKUP_DIFF,
-    /** What has changed since the last backup is. */
+    /** A backup of what has changed since the last one. */
     BACKUP_INCR,
-    /** Data of another time is made from a backup beside the server, which goes on. In the end it takes the place of the server's. */
+    /** A point-in-time recovery in a separate data directory, which replaces the running server's at the end. */
     RESTORE,
     /** The cluster becomes the owner of its repositories, and a full backup is taken. */
     TAKE_OVER;
@@ -45,7 +45,7 @@ public enum TaskKind {
         };
     }
 
-    /** Whether it copies the leader and changes nothing about it: anything else may end it. */
+    /** Whether it is a backup. That changes nothing on the primary, so any other operation may abort it. */
     public boolean isBackup() {
         return switch (this) {
             case RESTART, REINIT, REMOVE, REMOVE_WITH_DATA, RESTORE -> false;
@@ -53,7 +53,7 @@ public enum TaskKind {
         };
     }
 
-    /** Whether it is done with the repository of backups, one thing at a time, and leaves the server alone. */
+    /** Whether it uses the backup repository and leaves the server alone. Such tasks run one at a time. */
     public boolean usesRepository() {
         return isBackup() || this == RESTORE;
     }

@@ -7,11 +7,11 @@ import io.matriarch.protocol.id.Timeline;
 import java.util.Optional;
 
 /**
- * What was made of one instance when a leader was looked for.
+ * How one instance was judged as a candidate for promotion.
  *
- * @param reason why, for people
+ * @param reason the message that explains the verdict
  * @param received the end of the WAL it has, when known
- * @param lagBytes how far that is behind the most that the old leader is known to have had, when known
+ * @param lagBytes how far that is behind the old primary's highest known position, if known
  */
 @Withers
 public record CandidateVerdict(
@@ -23,13 +23,12 @@ public record CandidateVerdict(
         Optional<Long> lagBytes)
         implements CandidateVerdictBuilder.With {
 
-    /** The verdicts. */
     public enum Verdict {
-        /** It shall lead. */
+        /** It is to be promoted. */
         CHOSEN,
-        /** It could have led; another was better. */
+        /** It was eligible, but another was better. */
         ELIGIBLE,
-        /** It may not lead. */
+        /** It may not be promoted. */
         REJECTED
     }
 }

@@ -37,10 +37,10 @@ public sealed interface Evidence {
 
     Instant seenAt();
 
-    /** The fact for people. */
+    /** The fact as a message. */
     String sentence();
 
-    /** What was seen, whatever that counts for. */
+    /** The observation itself, without its weight. */
     default Evidence fact() {
         return this;
     }
@@ -54,7 +54,7 @@ public sealed interface Evidence {
         }
     }
 
-    /** The agent is there, PostgreSQL is not what a leader's should be. */
+    /** The agent answers, but PostgreSQL is not a healthy primary. */
     record PostgresUnhealthy(InstanceId instance, String what, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
@@ -70,7 +70,7 @@ public sealed interface Evidence {
         }
     }
 
-    /** etcd says that nobody holds the leader key: its lease has expired or was given up. */
+    /** The leader key is free: its lease has expired or was released. */
     record LeaderKeyAbsent(long revision, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
@@ -95,7 +95,7 @@ public sealed interface Evidence {
         }
     }
 
-    /** A standby still receives WAL from the leader: the leader lives, whatever the orchestrator sees. */
+    /** A standby still receives WAL, so the primary is alive even if the orchestrator cannot reach it. */
     record StandbyReceives(InstanceId standby, Lsn received, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
@@ -111,7 +111,7 @@ public sealed interface Evidence {
         }
     }
 
-    /** A standby has on disk what the leader waits for, and has said so: the leader does not hear it. */
+    /** A standby has flushed the WAL that the primary waits for, but its acknowledgements do not arrive. */
     record StandbyUnheard(InstanceId standby, Lsn received, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
@@ -121,9 +121,9 @@ public sealed interface Evidence {
     }
 
     /**
-     * What one witness says of a leader that is suspected in quorum mode, and what that counts for.
+     * One observation of a suspected primary in quorum mode, with its weight in the failure score.
      *
-     * @param weight positive against the leader, negative for it, 0 for what decides nothing
+     * @param weight positive if it indicates a failure, negative if it indicates health, and 0 if neither
      */
     record Weighed(Evidence what, int weight) implements Evidence {
         @Override
@@ -142,7 +142,10 @@ public sealed interface Evidence {
         }
     }
 
-    /** A standby has pledged: it acknowledges nothing to a primary of a lower epoch, and what it has received stays. */
+    /**
+     * A standby has detached: it keeps the WAL that it has received, and acknowledges nothing to a primary of a lower
+     * epoch.
+     */
     record Pledged(InstanceId standby, Epoch epoch, Lsn received, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
@@ -220,7 +223,7 @@ public sealed interface Evidence {
         }
     }
 
-    /** A person said so. */
+    /** An operator has asked for it. */
     record OrderedByOperator(boolean forced, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {

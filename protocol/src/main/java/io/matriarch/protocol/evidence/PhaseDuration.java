@@ -7,11 +7,14 @@ public record PhaseDuration(Phase phase, Duration duration) {
 
     /** The phases, in their order. */
     public enum Phase {
-        /** From the last moment the leader was known to be well until it was suspected. */
+        /** From when the primary was last known to be healthy until it was suspected. */
         DETECT,
-        /** From the suspicion until it was certain that the old leader cannot write: lease run out, or fenced. */
+        /**
+         * From the suspicion until the old primary was certain not to write, because its lease had expired or it was
+         * fenced.
+         */
         FENCE,
-        /** Switchover: from the order until the old leader, which went on leading, had written a checkpoint. */
+        /** In a switchover, from the order until the old primary, still serving, had written a checkpoint. */
         CHECKPOINT,
         /** Switchover: from then until the old leader had stopped. */
         STOP,

@@ -6,7 +6,7 @@ import io.matriarch.protocol.Require;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The name of a database as PostgreSQL takes it: quoted when it is used in SQL, cut by nobody.
+ * The name of a database. It is quoted in SQL, and short enough that PostgreSQL never truncates it.
  *
  * @param value 1 to 63 bytes of UTF-8 without control characters
  */

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.matriarch.protocol.Require;
 
 /**
- * The number of a leadership. Each promotion takes the next; whoever acts for a lower one is too late.
+ * The number of a primary's term. Each promotion takes the next one, and messages of a lower one are refused.
  *
- * @param value 0 (nobody has led yet) or more
+ * @param value 0 before the first primary, or more
  */
 public record Epoch(@JsonValue long value) implements Comparable<Epoch> {
 

@@ -23,7 +23,7 @@ public record InstanceId(ClusterName cluster, int seq) implements Comparable<Ins
 
     private static final Pattern SEQ = Pattern.compile(SEQ_PATTERN);
 
-    /** What has more digits is no name that {@link #parse} reads back. */
+    /** {@link #parse} accepts no more digits. */
     public static final int MOST_SEQ = 999_999_999;
 
     public InstanceId {

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.matriarch.protocol.Require;
 
 /**
- * One thing that was begun and will end: a failover, a switchover, a restart. Agents remember which they have done.
+ * Identifies one operation, such as a failover, a switchover or a restart. Agents remember which they have done.
  *
  * @param value 1 to 64 characters of {@code [A-Za-z0-9-]}
  */

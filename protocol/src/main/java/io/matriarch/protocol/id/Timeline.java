@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.matriarch.protocol.Require;
 
 /**
- * The number of a history of WAL; a promotion starts the next.
+ * A PostgreSQL timeline ID. A promotion starts a new timeline.
  *
  * @param value 1 or more
  */

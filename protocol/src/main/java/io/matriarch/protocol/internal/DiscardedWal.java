@@ -27,7 +27,7 @@ public record DiscardedWal(
         return new DiscardedWal(timeline, from, to, commits, lastCommit, false);
     }
 
-    /** For people. */
+    /** Its description in messages. */
     public String words() {
         return "WAL of timeline %s between %s and %s%s"
                 .formatted(

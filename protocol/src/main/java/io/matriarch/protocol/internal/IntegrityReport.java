@@ -42,7 +42,7 @@ public record IntegrityReport(
         this(pageDamage, archive, jobs, prepared, Optional.empty(), Optional.empty());
     }
 
-    /** One that says nothing else. */
+    /** One with nothing but page damage. */
     public static IntegrityReport damaged(Optional<String> pageDamage) {
         return new IntegrityReport(pageDamage, Optional.empty(), List.of(), List.of());
     }

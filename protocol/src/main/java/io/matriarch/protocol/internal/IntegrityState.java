@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param lastDrill the last that was not aborted
  * @param gaps the last ones that this instance has found
  * @param outdatedSystem of its data, if a restore has replaced that system and the instance has not rejoined since
- * @param switchoverAt when it last began to hand over with damaged pages or a closed port
+ * @param switchoverAt when a switchover away from it last began because of damaged pages or a closed port
  */
 @Withers
 @JsonInclude(JsonInclude.Include.NON_ABSENT)

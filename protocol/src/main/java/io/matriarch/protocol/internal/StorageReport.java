@@ -22,7 +22,7 @@ public record StorageReport(
         Optional<IntegrityReport> integrity,
         Optional<LastLeader> lastLeader) {
 
-    /** Of an agent that was told of no leader. */
+    /** Without a last leader. */
     public StorageReport(
             Optional<WalDamage> damage,
             Optional<DiscardedWal> kept,

@@ -4,21 +4,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who may connect from where, and how he proves who he is ({@code pg_hba_rules}).
+ * A rule for client authentication ({@code pg_hba_rules}).
  *
- * @param title for people; empty when there is none
+ * @param title empty if there is none
  * @param scope on which instances it holds
  * @param lines in the order in which they are tried
  */
 public record AccessRule(String title, Scope scope, List<Line> lines) {
 
-    /** Instances, by what they are now. */
+    /** The instances to which a rule applies, by their present role. */
     public enum Scope {
         EVERYWHERE,
         ON_THE_PRIMARY,
         /** Those that are neither offline nor delayed. */
         ON_REPLICAS,
-        /** Where slow queries go. */
+        /** Those that serve slow queries. */
         ON_OFFLINE_INSTANCES,
         ON_DELAYED_INSTANCES
     }
@@ -31,7 +31,7 @@ public record AccessRule(String title, Scope scope, List<Line> lines) {
      * One line of pg_hba.conf.
      *
      * @param type such as {@code host}
-     * @param address a network, or what PostgreSQL takes for some; absent for the unix socket
+     * @param address a network, a host name or a keyword; absent for the unix socket
      * @param method with its options
      */
     public record Line(String type, String databases, String users, Optional<String> address, String method) {

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a cluster declares of access to its servers.
+ * A cluster's declared access rules.
  *
  * @param rules the first that matches decides
- * @param exhaustive whether nobody else may connect; else everybody may from private networks, with a password
+ * @param exhaustive whether all other connections are refused; otherwise private networks may connect with a password
  */
 public record AccessSpec(List<AccessRule> rules, boolean exhaustive) {
 

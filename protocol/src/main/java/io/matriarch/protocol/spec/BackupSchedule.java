@@ -2,7 +2,7 @@ package io.matriarch.protocol.spec;
 
 import java.util.List;
 
-/** When backups are taken by themselves. */
+/** The schedule of automatic backups. */
 public record BackupSchedule(List<Entry> entries) {
 
     public static final BackupSchedule NIGHTLY = new BackupSchedule(List.of(new Entry("00 01 * * *", BackupType.FULL)));
@@ -12,7 +12,7 @@ public record BackupSchedule(List<Entry> entries) {
     }
 
     /**
-     * One kind of backup, over and over.
+     * One recurring backup.
      *
      * @param times five fields as crontab(5) has them, in UTC
      */

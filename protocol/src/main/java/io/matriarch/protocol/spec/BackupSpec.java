@@ -10,14 +10,15 @@ import java.util.Optional;
 /**
  * Backups of a cluster with pgBackRest, and the archive of its WAL. The stanza is named after the cluster.
  *
- * @param directory of the repository: in the bucket, or on each node, there its own unless it is shared, and below the instance's
- *     directory when absent
- * @param retainedFull for how many full backups, or for how many days, backups are kept, with the WAL that they need; 9999999 keeps all
+ * @param directory of the repository: in the bucket, or on each node, where it may be shared storage; below the
+ *     instance's directory if absent
+ * @param retainedFull for how many full backups, or for how many days, backups are kept, with the WAL that they need;
+ *     9999999 keeps all
  * @param retainedByDays whether {@code retainedFull} counts days
- * @param schedule when one is taken by itself, beside the first
+ * @param schedule of the automatic backups after the first
  * @param s3 where the repository is, unless it is on the nodes
  * @param cipherRevision of an encrypted repository: how often its passphrase, which is in the secret store, was changed
- * @param first whether the first is taken by itself, as it is when absent
+ * @param first whether the first backup is taken automatically; true if absent
  * @param more absent when all of them have their defaults
  */
 @Withers
@@ -67,14 +68,14 @@ public record BackupSpec(
                 Optional.empty());
     }
 
-    /** The same, whose secrets were changed so often; what needs none has no revision. */
+    /** The same with these revisions of its secrets. A secret that is not needed has no revision. */
     public BackupSpec withRevisions(int ofAccess, int ofCipher) {
         return with().s3(s3.map(bucket -> bucket.withSecretRevision(ofAccess)))
                 .cipherRevision(cipherRevision.map(_ -> ofCipher))
                 .build();
     }
 
-    /** Whether the first is taken without being asked for. */
+    /** Whether the first backup is taken automatically. */
     public boolean beginsByItself() {
         return first.orElse(true);
     }

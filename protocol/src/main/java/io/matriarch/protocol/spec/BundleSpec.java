@@ -3,9 +3,9 @@ package io.matriarch.protocol.spec;
 import java.util.Optional;
 
 /**
- * Small files are put into the repository together, which saves an object store requests. Absent sizes are pgBackRest's own.
+ * Small files are stored in bundles, which saves requests to an object store. Absent sizes are pgBackRest's defaults.
  *
- * @param limitBytes up to which size a file is a small one
- * @param sizeBytes how large such a bundle gets
+ * @param limitBytes the largest file that is bundled
+ * @param sizeBytes the size of a bundle
  */
 public record BundleSpec(Optional<Long> limitBytes, Optional<Long> sizeBytes) {}

@@ -22,20 +22,22 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * What holds for every instance of a cluster.
+ * The settings of a whole cluster.
  *
  * @param rto bound on the write outage of a failover ({@code pg_rto})
  * @param rpoBytes bound on acknowledged bytes that a failover may lose ({@code pg_rpo}); 0 = nothing, quorum mode
  * @param namespace prefix of its keys in etcd, with a slash at both ends ({@code pg_namespace})
  * @param port where PostgreSQL listens ({@code pg_port})
  * @param restPort where the agent serves the read-only REST endpoints
- * @param majorVersion PostgreSQL's major version ({@code pg_version}); the newest tested one that is installed when absent
+ * @param majorVersion PostgreSQL's major version ({@code pg_version}); the newest tested one that is installed when
+ *     absent
  * @param checksums whether data pages are checksummed ({@code pg_checksum})
- * @param parameters PostgreSQL's settings that differ from ours, by name ({@code pg_parameters})
+ * @param parameters the declared PostgreSQL parameters, by name ({@code pg_parameters})
  * @param etcdEndpoints URLs of the inventory's group {@code etcd}; empty when the orchestrator's own are to be used
- * @param periphery what runs around PostgreSQL; absent in what was written before there was any of it
- * @param interior what holds inside the servers; absent in what was written before there was any of it
- * @param safeguard whether {@code remove --delete-data} and the drop of a database or schema are refused ({@code pg_safeguard}); absent when nothing is declared about it
+ * @param periphery the sidecar settings; absent in older journals
+ * @param interior the database settings besides roles and databases; absent in older journals
+ * @param safeguard whether {@code remove --delete-data} and the drop of a database or schema are refused ({@code
+ *     pg_safeguard}); absent when nothing is declared about it
  * @param named the declared values of {@link NamedSetting}s by key; absent when there are none
  */
 @Withers
@@ -73,7 +75,7 @@ public record ClusterSettings(
         named = named.filter(all -> !all.isEmpty()).map(all -> Collections.unmodifiableSortedMap(new TreeMap<>(all)));
     }
 
-    /** PostgreSQL alone. */
+    /** Without sidecars or further database settings. */
     public ClusterSettings(
             Duration rto,
             long rpoBytes,
@@ -91,12 +93,12 @@ public record ClusterSettings(
         this(rto, rpoBytes, namespace, port, restPort, majorVersion, checksums, encoding, locale, parameters, roles, databases, etcdEndpoints, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** What runs around PostgreSQL. */
+    /** The sidecar settings. */
     public Periphery around() {
         return periphery.orElse(Periphery.NONE);
     }
 
-    /** The declared roles, and those that the programs around PostgreSQL log in as, unless they are declared. */
+    /** The declared roles, and those that sidecars log in as. */
     public List<RoleSpec> allRoles() {
         var needed = around().metrics().stream()
                 .map(_ -> MetricsSpec.ROLE)
@@ -104,14 +106,14 @@ public record ClusterSettings(
         return Stream.concat(roles.stream(), needed).toList();
     }
 
-    /** What holds inside the servers. */
+    /** The database settings besides roles and databases. */
     public Interior inside() {
         return interior.orElse(Interior.NONE);
     }
 
     /**
-     * A name for all that these settings say of PostgreSQL's own configuration: other parameters have another one. By it a server tells
-     * which ones it has read.
+     * A digest of all that these settings say of PostgreSQL's configuration, by which a server reports which settings
+     * it has loaded. Running agents compare it, so the digested text must not change.
      */
     public String parameterMark() {
         return mark(parameters + " archived=" + around().backups().isPresent()
@@ -121,7 +123,10 @@ public record ClusterSettings(
                 + new DefaultParameters(this).mark());
     }
 
-    /** The same for all that these settings say of the inside of PostgreSQL: roles, databases, privileges and access. */
+    /**
+     * The same for roles, databases, privileges and access rules. It digests {@code toString()} of their records, so
+     * the names and the order of their components must not change.
+     */
     public String contentsMark() {
         var askers = askers();
         return mark(List.of(allRoles(), databases, inside())
@@ -137,7 +142,7 @@ public record ClusterSettings(
         return extensions;
     }
 
-    /** As whom the pooler asks for passwords, by database; nobody where only declared roles may use it. */
+    /** PgBouncer's {@code auth_user} for each database that has one. The others admit only declared roles. */
     public SortedMap<DatabaseName, RoleName> askers() {
         var askers = new TreeMap<DatabaseName, RoleName>();
         around().pooler().stream()
@@ -150,7 +155,7 @@ public record ClusterSettings(
         return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
-    /** The defaults of the documents we implement. */
+    /** The settings of an inventory that declares none. */
     public static ClusterSettings defaults() {
         return new ClusterSettings(
                 DEFAULT_RTO,
@@ -188,12 +193,10 @@ public record ClusterSettings(
         return withMajorVersion(Optional.of(major));
     }
 
-    /** These settings with something else around PostgreSQL. */
     public ClusterSettings withPeriphery(Periphery other) {
         return withPeriphery(Optional.of(other));
     }
 
-    /** These settings with something else inside the servers. */
     public ClusterSettings withInterior(Interior other) {
         return withInterior(Optional.of(other));
     }
@@ -240,8 +243,8 @@ public record ClusterSettings(
     }
 
     /**
-     * These settings, where what counts from the day of its declaration has the day that it has in {@code before}. A term that is over by
-     * now begins anew, and so does that of a password which is newer.
+     * These settings with the dates that {@code before} has for its drops and password expiries, which count from their
+     * first declaration. An expiry that has passed starts again, as does that of a newer password.
      */
     public ClusterSettings asDated(ClusterSettings before, Instant now) {
         var dated = withRoles(roles.stream()
@@ -255,7 +258,7 @@ public record ClusterSettings(
                 : dated;
     }
 
-    /** These settings, where what was not declared before is declared at this moment. */
+    /** These settings with {@code now} as the date of the drops and password expiries that have none. */
     public ClusterSettings datedAt(Instant now) {
         var dated = withRoles(roles.stream()
                 .map(role -> role.mapDetails(details -> details.datedAt(now)))

@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A whole cluster as somebody declared it.
+ * A whole cluster as it is declared.
  *
- * @param instances ordered by sequence number; each of this cluster, each on a node of its own, exactly one declared primary
+ * @param instances ordered by sequence number; each of this cluster, each on a node of its own, exactly one declared
+ *     primary
  * @param findings what the plan of an {@code apply} has found on the primary; absent in an inventory
  * @param etcdDestination the endpoints of another etcd that this {@code apply} moves the cluster to
  */
@@ -61,7 +62,7 @@ public record ClusterSpec(
         return new ClusterSpec(name, settings, instances, findings, Optional.of(List.copyOf(etcd)));
     }
 
-    /** The instance that leads at the start. */
+    /** The first primary. */
     public InstanceSpec declaredPrimary() {
         return instances.stream()
                 .filter(instance -> instance.role() == DeclaredRole.PRIMARY)

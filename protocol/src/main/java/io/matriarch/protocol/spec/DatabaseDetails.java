@@ -9,20 +9,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What few databases declare.
+ * The less common settings of a database.
  *
  * @param parameters PostgreSQL's settings for sessions in this database, by name; {@code DEFAULT} takes one back
- * @param extensionSchemas where extensions go that do not go where PostgreSQL puts them, by their name
- * @param connect whether everybody may connect, when that is declared
- * @param collation by which it sorts, where that is not its locale
- * @param characterType by which it tells letters from others, where that is not its locale
- * @param template whether everybody who may make databases may copy it, when that is declared
+ * @param extensionSchemas the declared schema of each extension that has one
+ * @param connect whether PUBLIC may connect, if declared
+ * @param collation LC_COLLATE, if it differs from the locale
+ * @param characterType LC_CTYPE, if it differs from the locale
+ * @param template IS_TEMPLATE, if declared
  * @param absent what is dropped from it, where anything is declared to be
- * @param guests who may connect beside its owner where not everybody may
- * @param open whether anybody gets in at all, when that is declared
+ * @param guests the roles that may connect besides the owner, where PUBLIC may not
+ * @param open ALLOW_CONNECTIONS, if declared
  * @param provider of its locale, where that is not the C library
  * @param schemaOwners of schemas that do not belong to the owner of the database, where there are any
- * @param creation what counts only when it is made, where anything is declared of that
+ * @param creation the options that apply only when it is created, if any
  */
 public record DatabaseDetails(
         SortedMap<String, String> parameters,
@@ -47,7 +47,7 @@ public record DatabaseDetails(
         schemaOwners = schemaOwners.map(owners -> Collections.unmodifiableSortedMap(new TreeMap<>(owners)));
     }
 
-    /** Nothing but where extensions go. */
+    /** With only the schemas of extensions. */
     public static DatabaseDetails ofExtensionsIn(SortedMap<String, String> schemas) {
         return new DatabaseDetails(
                 new TreeMap<>(),
@@ -65,10 +65,10 @@ public record DatabaseDetails(
     }
 
     /**
-     * Whoever knows how texts are sorted.
+     * A locale provider other than libc.
      *
-     * @param locale its own name for how
-     * @param rules what differs from that, in the language of ICU; PostgreSQL has them from 16 on
+     * @param locale the provider's name for the locale
+     * @param rules additional ICU collation rules; from PostgreSQL 16 on
      */
     public record LocaleProvider(
             Kind kind,
@@ -83,11 +83,11 @@ public record DatabaseDetails(
     }
 
     /**
-     * How it is made.
+     * Options of CREATE DATABASE.
      *
      * @param strategy by which its template is copied; PostgreSQL has a choice from 15 on
-     * @param tablespace where it lies, where that is not where its template does
-     * @param baseline a mark of the SQL that it begins with, which is kept like a password
+     * @param tablespace if it differs from the template's
+     * @param baseline a digest of the SQL that initializes it; the SQL itself is in the secret store
      */
     public record Creation(
             Optional<Strategy> strategy,
@@ -105,7 +105,7 @@ public record DatabaseDetails(
         }
     }
 
-    /** Schemas and extensions that are not to be there. */
+    /** Schemas and extensions that are declared absent. */
     public record Absent(List<String> schemas, List<String> extensions) {
 
         public static final Absent NONE = new Absent(List.of(), List.of());

@@ -32,7 +32,7 @@ public record DatabaseSpec(
         extensions = List.copyOf(extensions);
     }
 
-    /** What few declare. */
+    /** The details, or their defaults. */
     public DatabaseDetails more() {
         return details.orElse(DatabaseDetails.NONE);
     }

@@ -4,18 +4,18 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What the inventory's {@code pg_role} says: where an instance starts, never where it is now. */
+/** The inventory's {@code pg_role}: an instance's initial role, not its present one. */
 public enum DeclaredRole {
-    /** Leads at the start; exactly one in a cluster. */
+    /** The first primary; exactly one in a cluster. */
     @JsonProperty("primary")
     PRIMARY,
-    /** Follows, and may lead after a failover. */
+    /** A standby that may be promoted. */
     @JsonProperty("replica")
     REPLICA,
-    /** Follows for slow queries and ETL; never promoted. */
+    /** A standby for slow queries and ETL; never promoted. */
     @JsonProperty("offline")
     OFFLINE,
-    /** Follows at a distance, against mistakes of people; never promoted. */
+    /** A standby that replays with a delay, as a protection against human error; never promoted. */
     @JsonProperty("delayed")
     DELAYED;
 
@@ -27,7 +27,7 @@ public enum DeclaredRole {
         };
     }
 
-    /** By how much an instance with these tags applies WAL later than it gets it; empty where it does so at once. */
+    /** The replay delay of an instance with this role and these tags; empty if it has none. */
     public Optional<Duration> delay(InstanceTags tags) {
         return switch (this) {
             case DELAYED -> Optional.of(tags.delay().orElse(InstanceTags.USUAL_DELAY));

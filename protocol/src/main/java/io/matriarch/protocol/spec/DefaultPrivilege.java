@@ -4,7 +4,7 @@ import io.matriarch.protocol.id.RoleName;
 import java.util.List;
 
 /**
- * What a role may do with every object that is made from now on ({@code pg_default_privileges}).
+ * A role's privileges on objects that are created later ({@code pg_default_privileges}).
  *
  * @param privileges words of SQL, such as {@code SELECT}
  */

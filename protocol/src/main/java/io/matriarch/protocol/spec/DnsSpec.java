@@ -8,17 +8,17 @@ import java.util.Optional;
  * Names of a cluster in DNS.
  *
  * @param suffix what is added to each name, from its dot on ({@code pg_dns_suffix}); may be empty
- * @param target where the name of the cluster leads ({@code pg_dns_target})
+ * @param target what the cluster's name resolves to ({@code pg_dns_target})
  * @param fixed that address, when it is a fixed one
  */
 public record DnsSpec(String suffix, Target target, Optional<NodeAddress> fixed) {
 
-    /** Of a cluster that says nothing. */
+    /** The default. */
     public static final DnsSpec USUAL = new DnsSpec("", Target.AUTO, Optional.empty());
 
-    /** Where the name of a cluster leads. */
+    /** What the name of a cluster resolves to. */
     public enum Target {
-        /** To the virtual address, or to the leader when there is none. */
+        /** The virtual IP, or the primary if there is none. */
         AUTO,
         LEADER,
         FIXED,

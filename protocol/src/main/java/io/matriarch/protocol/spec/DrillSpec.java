@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When drills run by themselves, and what each has to find.
+ * The schedule of automatic restore drills, and what each has to find.
  *
  * @param schedule five fields as crontab(5) has them, in UTC
  */

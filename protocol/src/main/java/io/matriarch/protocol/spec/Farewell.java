@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A database or role that is declared to be absent ({@code state: absent}). Only the {@code apply} that first declares it drops it: what
- * somebody creates under its name later is another object.
+ * A database or role that is declared {@code state: absent}. Only the {@code apply} that first declares it drops it: an
+ * object that is created under its name later is another one.
  *
- * @param since when that was declared; absent until somebody knows
+ * @param since when it was first declared; absent until it is applied
  */
 public record Farewell(Kind kind, String name, Optional<Instant> since) {
 

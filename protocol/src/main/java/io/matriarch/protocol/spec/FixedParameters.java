@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Parameters of PostgreSQL that nobody declares: high availability, or the addresses of a node, depend on them. */
+/** PostgreSQL parameters that cannot be declared, because high availability or a node's addresses depend on them. */
 public final class FixedParameters {
 
-    /** Who declares one of these has a server in mind that is not ours. */
+    /** Declaring one of these is an error: the agent sets them for each instance. */
     private static final SortedSet<String> OF_THE_INSTANCE = set(
             "cluster_name",
             "config_file",
@@ -35,7 +35,7 @@ public final class FixedParameters {
             "synchronous_standby_names",
             "unix_socket_directories");
 
-    /** These stand in many a template, and what they are for is seen to in another way. */
+    /** Many templates have these, so a declared value is ignored. Matriarch sets them in other ways. */
     private static final SortedSet<String> DECIDED = set(
             "archive_cleanup_command",
             "fsync",
@@ -49,12 +49,12 @@ public final class FixedParameters {
 
     private FixedParameters() {}
 
-    /** Whether an inventory that declares it is wrong. */
+    /** Whether declaring it is an error. */
     public static boolean isOfTheInstance(String name) {
         return OF_THE_INSTANCE.contains(lower(name));
     }
 
-    /** Whether a declared value is of no consequence. */
+    /** Whether a declared value is ignored. */
     public static boolean isDecided(String name) {
         return DECIDED.contains(lower(name));
     }

@@ -24,12 +24,12 @@ public record HostLine(NodeAddress address, List<String> names) {
         names.forEach(name -> Require.that(isName(name), "'%s' is not a valid host name", name));
     }
 
-    /** Whether a host may be called that. */
+    /** Whether it is a valid host name. */
     public static boolean isName(String text) {
         return text.length() <= LONGEST && NAME.matcher(text).matches();
     }
 
-    /** As it stands in a file, without its end. */
+    /** The line, without a line feed. */
     @Override
     public String toString() {
         return address + " " + String.join(" ", names);

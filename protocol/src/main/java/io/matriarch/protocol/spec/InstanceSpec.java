@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * An instance as somebody declared it.
+ * An instance as it is declared.
  *
  * @param id its identity
  * @param address the node it runs on; one node, one instance
- * @param role where it starts
- * @param tags absent in what was written before there were any
+ * @param role its initial role
+ * @param tags absent in older journals
  * @param own absent where it has all settings of its cluster
  */
 public record InstanceSpec(
@@ -22,7 +22,7 @@ public record InstanceSpec(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<InstanceTags> tags,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<OwnSettings> own) {
 
-    /** One like all others of its role. */
+    /** Without tags. */
     public InstanceSpec(InstanceId id, NodeAddress address, DeclaredRole role) {
         this(id, address, role, Optional.empty());
     }
@@ -42,12 +42,12 @@ public record InstanceSpec(
         return new InstanceSpec(id, address, role, tags, other);
     }
 
-    /** Its tags of Patroni's. */
+    /** Its Patroni tags. */
     public PatroniTags patroni() {
         return tags.flatMap(InstanceTags::patroni).orElse(PatroniTags.NONE);
     }
 
-    /** By how much it applies WAL later than it gets it, against mistakes of people; empty where it does so at once. */
+    /** Its replay delay; empty if it has none. */
     public Optional<Duration> delay() {
         return role.delay(tags.orElse(InstanceTags.NONE));
     }
@@ -64,17 +64,20 @@ public record InstanceSpec(
         return new InstanceSpec(id, address, role, Optional.of(moved), own);
     }
 
-    /** Whether it may ever take over. */
+    /** Whether it may ever be promoted. */
     public boolean mayLead() {
         return role.mayLead() && !patroni().nofailover();
     }
 
-    /** Whether writes may ever wait for it: not for one that is tagged so, nor for a delayed one, which may take that long to come to its next leader. */
+    /**
+     * Whether it may be a synchronous standby. Tags can forbid that, and a delayed standby never is one, because it may
+     * need its whole delay to follow a new primary.
+     */
     public boolean mayAcknowledge() {
         return delay().isEmpty() && !patroni().nosync() && patroni().syncPriority() > 0;
     }
 
-    /** Of those that have the same WAL the one with the highest takes over. */
+    /** Among standbys with the same WAL, the one with the highest priority is promoted. */
     public int priority() {
         return patroni().priority().orElse(PatroniTags.USUAL_PRIORITY);
     }
@@ -84,7 +87,10 @@ public record InstanceSpec(
         return role == other.role() && tags.equals(other.tags());
     }
 
-    /** The same instance used, and set, as {@code other}; of two roles that may lead it keeps its own, which says only where a cluster starts. */
+    /**
+     * This instance with the role, tags and settings of {@code other}. If both roles are promotable it keeps its own,
+     * which only names the first primary.
+     */
     public InstanceSpec usedAs(InstanceSpec other) {
         var next = role.mayLead() && other.role().mayLead() ? role : other.role();
         return new InstanceSpec(id, address, next, other.tags(), other.own());

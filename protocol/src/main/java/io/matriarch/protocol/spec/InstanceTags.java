@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param offlineQuery whether a replica also serves slow queries and ETL ({@code pg_offline_query})
  * @param weight its share of a service's connections, 0 to 255 ({@code pg_weight})
  * @param patroni absent when none of them is set
- * @param delay how much later than its leader one applies what is committed that is declared delayed ({@code pg_delay}); absent for the usual
+ * @param delay the replay delay of a delayed instance ({@code pg_delay}); absent for the default
  * @param zone the group of hosts that can fail together with its host ({@code zone})
  */
 public record InstanceTags(
@@ -24,18 +24,18 @@ public record InstanceTags(
 
     public static final int DEFAULT_WEIGHT = 100;
 
-    /** Time enough to notice a mistake, and to stop it before it gets there. */
+    /** Time enough to notice a mistake and to pause the replay before it. */
     public static final Duration USUAL_DELAY = Duration.ofHours(1);
 
-    /** An instance like all others. */
+    /** The defaults. */
     public static final InstanceTags NONE = new InstanceTags(false, DEFAULT_WEIGHT);
 
-    /** Without any of Patroni's. */
+    /** Without Patroni tags. */
     public InstanceTags(boolean offlineQuery, int weight) {
         this(offlineQuery, weight, Optional.empty());
     }
 
-    /** With the usual delay, where there is one. */
+    /** With the default delay. */
     public InstanceTags(boolean offlineQuery, int weight, Optional<PatroniTags> patroni) {
         this(offlineQuery, weight, patroni, Optional.empty());
     }
@@ -50,7 +50,7 @@ public record InstanceTags(
         return Optional.of(text).filter(name -> name.matches("[\\w.:/-]{1,63}"));
     }
 
-    /** A delay for people, in the largest unit of which it is a whole number. */
+    /** A delay for messages, in the largest unit of which it is a whole number. */
     public static String words(Duration delay) {
         var seconds = delay.toSeconds();
         if (seconds % 3_600 == 0) {

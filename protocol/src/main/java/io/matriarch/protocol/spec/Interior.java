@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What holds inside a cluster's servers, beyond its roles and databases themselves.
+ * A cluster's database settings besides its roles and databases.
  *
- * @param privileges on what is made in declared databases
+ * @param privileges the default privileges in declared databases
  * @param farewells databases and roles that are declared to be absent
  * @param access absent where nothing is declared about it
- * @param origin where the data came from when the cluster was made; nothing that is declared later changes it
- * @param upstream from where all of it comes, in a cluster that is a standby of another
- * @param tuning absent where the servers are left as PostgreSQL comes
- * @param replicator as whom members stream, where that is not {@link #USUAL_REPLICATOR}
+ * @param origin the backup from which the cluster was created; later declarations do not change it
+ * @param upstream the server that a standby cluster follows
+ * @param tuning absent if PostgreSQL's defaults are kept
+ * @param replicator the replication role, if it is not {@link #USUAL_REPLICATOR}
  */
 @Withers
 public record Interior(
@@ -29,7 +29,7 @@ public record Interior(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RoleName> replicator)
         implements InteriorBuilder.With {
 
-    /** As whom members stream, clone and rewind where nobody says otherwise. */
+    /** The default role with which members stream, clone and rewind. */
     public static final RoleName USUAL_REPLICATOR = new RoleName("replicator");
 
     /** Nothing but PostgreSQL's defaults. */
@@ -40,7 +40,7 @@ public record Interior(
         farewells = List.copyOf(farewells);
     }
 
-    /** That of a cluster which is nobody's standby. */
+    /** For a cluster without an upstream. */
     public Interior(
             List<DefaultPrivilege> privileges,
             List<Farewell> farewells,
@@ -49,12 +49,12 @@ public record Interior(
         this(privileges, farewells, access, origin, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** As whom members stream, clone and rewind. */
+    /** The role with which members stream, clone and rewind. */
     public RoleName replicationRole() {
         return replicator.orElse(USUAL_REPLICATOR);
     }
 
-    /** The same with members that stream as that role. */
+    /** The same with that replication role. */
     public Interior streamingAs(RoleName role) {
         return withReplicator(Optional.of(role).filter(other -> !other.equals(USUAL_REPLICATOR)));
     }
@@ -64,12 +64,10 @@ public record Interior(
         return withUpstream(Optional.of(other));
     }
 
-    /** The same with that access. */
     public Interior with(AccessSpec other) {
         return withAccess(Optional.of(other));
     }
 
-    /** The same in servers that are tuned like that. */
     public Interior with(TuningSpec other) {
         return withTuning(Optional.of(other));
     }

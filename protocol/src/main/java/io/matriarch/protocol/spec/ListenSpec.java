@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 /**
  * Where PostgreSQL and its pooler listen on their node ({@code pg_listen}).
  *
- * @param addresses each {@code *}, {@code 0.0.0.0}, {@code ::}, an address, or a name for one: {@code ${ip}} for the node's own,
- *     {@code ${vip}} for the leader's virtual one, {@code ${lo}} for 127.0.0.1
+ * @param addresses each {@code *}, {@code 0.0.0.0}, {@code ::}, an address, or a placeholder: {@code ${ip}} for the
+ *     node's own, {@code ${vip}} for the virtual IP, {@code ${lo}} for 127.0.0.1
  */
 public record ListenSpec(List<String> addresses) {
 
@@ -31,23 +31,23 @@ public record ListenSpec(List<String> addresses) {
                 .toList();
     }
 
-    /** Whether the other nodes reach a server there that they know by {@code own}. */
+    /** Whether other nodes can reach the server at {@code own}. */
     public boolean reaches(NodeAddress own) {
         return isEverywhere(own) || addresses.contains(OWN) || addresses.contains(own.value());
     }
 
-    /** Whether it listens on every address of the node, those that come and go as well. */
+    /** Whether it listens on every address of the node, including those that are added later. */
     public boolean isEverywhere(NodeAddress own) {
         return addresses.contains(ALL) || addresses.contains(own.value().contains(":") ? ALL_OF_IP6 : ALL_OF_IP4);
     }
 
-    /** Whether the virtual address is among them by its name. */
+    /** Whether it has the placeholder for the virtual IP. */
     public boolean hasVirtual() {
         return addresses.contains(VIRTUAL);
     }
 
     /**
-     * What the server on the node {@code own} is told: its own address always, and none that it cannot have.
+     * The {@code listen_addresses} of the node {@code own}: always its own address, and none that it cannot bind.
      *
      * @param elsewhere whether an address is another node's, or virtual
      */

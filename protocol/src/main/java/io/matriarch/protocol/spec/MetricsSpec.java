@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What answers Prometheus on each node of a cluster, beside agent and balancer, which do so themselves.
+ * The Prometheus exporters on each node. The agent and HAProxy serve their own metrics.
  *
  * @param postgresPort of PostgreSQL's exporter ({@code pg_exporter_port}); absent where it is not wanted
  * @param poolerPort of the pooler's exporter ({@code pgbouncer_exporter_port}); absent where it is not wanted
- * @param logsPort where a node tells of its logs ({@code promtail_port}); the usual one when absent
+ * @param logsPort for the metrics of log shipping ({@code promtail_port}); the default if absent
  */
 public record MetricsSpec(
         Optional<Integer> postgresPort,
@@ -29,7 +29,7 @@ public record MetricsSpec(
         return declared > 2 * INNER_PORT_DISTANCE ? declared - INNER_PORT_DISTANCE : declared + INNER_PORT_DISTANCE;
     }
 
-    /** As whom exporters log in: it sees everything about the server, and nothing that is in it. */
+    /** The role of the exporters. It can read all statistics, and no user data. */
     public static final RoleSpec ROLE = new RoleSpec(
             new RoleName("dbuser_monitor"),
             1,

@@ -5,11 +5,12 @@ import io.matriarch.protocol.id.ClusterName;
 import java.util.Optional;
 
 /**
- * From which backup the first leader of a cluster gets its data, instead of beginning with none ({@code pg_pitr}).
+ * The backup from which a new cluster is restored, in place of initdb ({@code pg_pitr}).
  *
- * @param cluster whose backup; it has to be in the repository of this one
+ * @param cluster the source cluster, whose backup has to be in this cluster's repository
  * @param archive false if the cluster writes to no repository, not even to one of its own; absent otherwise
- * @param workers false while the cluster has no background workers, which would run its source's scheduled jobs; absent otherwise
+ * @param workers false while the cluster has no background workers, which would run its source's scheduled jobs; absent
+ *     otherwise
  */
 public record Origin(
         ClusterName cluster,

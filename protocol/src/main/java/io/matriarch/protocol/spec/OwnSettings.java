@@ -9,11 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What is declared for one instance in place of what its cluster has. What is absent is as in all of the cluster.
+ * The settings that one instance overrides. An absent component is the cluster's.
  *
- * @param parameters all of PostgreSQL's settings that differ from ours, by name, but for {@link #SHARED} ({@code pg_parameters})
- * @param access who may connect to its server ({@code pg_hba_rules})
- * @param accessToPooler who may connect to its pooler ({@code pgb_hba_rules})
+ * @param parameters all of its declared PostgreSQL parameters except {@link #SHARED} ({@code pg_parameters})
+ * @param access the access rules of its server ({@code pg_hba_rules})
+ * @param accessToPooler the access rules of its pooler ({@code pgb_hba_rules})
  * @param named all declared values of {@link NamedSetting}s that are not cluster-wide, by key
  */
 public record OwnSettings(
@@ -23,7 +23,8 @@ public record OwnSettings(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> named) {
 
     /**
-     * Parameters that no instance has to itself: a standby does not start with less than its primary has, and any may be either.
+     * Parameters that no instance may override: a standby does not start with a lower value than its primary, and any
+     * member may become either.
      *
      * @see <a href="https://www.postgresql.org/docs/15/hot-standby.html#HOT-STANDBY-ADMIN">Administrator's overview</a>
      */
@@ -39,7 +40,7 @@ public record OwnSettings(
             .map(NamedSetting::key)
             .toList();
 
-    /** An instance like all others of its cluster. */
+    /** No override. */
     public static final OwnSettings NONE = new OwnSettings(Optional.empty(), Optional.empty(), Optional.empty());
 
     public OwnSettings {
@@ -55,13 +56,13 @@ public record OwnSettings(
         this(parameters, access, accessToPooler, Optional.empty());
     }
 
-    /** In what the settings that were declared for an instance differ from those of its cluster, of all that may. */
+    /** The overridable settings in which an instance differs from its cluster. */
     public static OwnSettings of(ClusterSettings instance, ClusterSettings cluster) {
         return new OwnSettings(
                 Optional.of(without(SHARED, instance.parameters()))
                         .filter(mine -> !mine.equals(without(SHARED, cluster.parameters()))),
                 Optional.of(access(instance)).filter(mine -> !mine.equals(access(cluster))),
-                // Whether there is a pooler is the cluster's matter, and so are its rules where an instance wants none.
+                // The cluster decides whether there is a pooler, and its rules apply to an instance that declares none.
                 instance.around()
                         .pooler()
                         .map(_ -> accessToPooler(instance))
@@ -111,7 +112,7 @@ public record OwnSettings(
                 : settings;
     }
 
-    /** The same where one more rule says who may connect, if that is declared for the instance. */
+    /** The same with one more access rule, if the instance has rules of its own. */
     public OwnSettings and(AccessRule rule) {
         return new OwnSettings(parameters, access.map(rules -> rules.and(rule)), accessToPooler, named);
     }

@@ -6,16 +6,13 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /**
- * In which parameters of PostgreSQL the servers of one declaration differ from those of another.
+ * The PostgreSQL parameters that differ between two declarations.
  *
  * @param names sorted
  */
 public record ParameterChange(List<String> names) {
 
-    /**
-     * What PostgreSQL reads only when it starts, as far as somebody may declare it. Extensions have more; and what none of its versions
-     * here has does no harm.
-     */
+    /** The declarable parameters that need a restart, in any supported version. Extensions have more. */
     public static final List<String> READ_AT_START = List.of(
             "archive_mode",
             "autovacuum_freeze_max_age",
@@ -74,7 +71,7 @@ public record ParameterChange(List<String> names) {
         names = List.copyOf(names);
     }
 
-    /** What becomes of the servers of {@code before} under {@code after}. */
+    /** The parameters that change from {@code before} to {@code after}. */
     public static ParameterChange of(ClusterSettings before, ClusterSettings after) {
         var present = new DefaultParameters(before).withDeclared();
         var next = new DefaultParameters(after).withDeclared();
@@ -98,7 +95,7 @@ public record ParameterChange(List<String> names) {
         return new ParameterChange(List.copyOf(names));
     }
 
-    /** Those that count after a restart. */
+    /** Those that need a restart. */
     public List<String> readAtStart() {
         return names.stream().filter(READ_AT_START::contains).toList();
     }

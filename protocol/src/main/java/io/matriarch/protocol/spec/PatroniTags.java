@@ -13,15 +13,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What users of Patroni know as an instance's tags.
+ * An instance's tags, as Patroni has them.
  *
- * @param nofailover it never takes over
+ * @param nofailover it is never promoted
  * @param noloadbalance services send it no reads
- * @param nosync no write waits for it
- * @param clonefrom while it streams, others are copied from it instead of the leader
- * @param replicatefrom the member that it streams from while both are well; the leader otherwise
- * @param priority of those that have the same WAL the one with the highest takes over; {@link #USUAL_PRIORITY} where none is given
- * @param others whatever else somebody wants to find it by, such as {@code datacenter: east}
+ * @param nosync it is never a synchronous standby
+ * @param clonefrom while it streams, other members are cloned from it instead of the primary
+ * @param replicatefrom the member that it streams from while both are healthy; otherwise the primary
+ * @param priority among standbys with the same WAL, the one with the highest is promoted; {@link #USUAL_PRIORITY} if
+ *     absent
+ * @param others the user's own tags, such as {@code datacenter: east}
  * @param typed which of {@code others} are booleans or numbers; their text is valid JSON
  * @see <a href="https://patroni.readthedocs.io/en/latest/yaml_configuration.html#tags">Patroni, tags</a>
  */
@@ -37,7 +38,7 @@ public record PatroniTags(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedSet<String>> typed)
         implements PatroniTagsBuilder.With {
 
-    /** Patroni's. */
+    /** Patroni's default. */
     public static final int USUAL_PRIORITY = 1;
 
     /** None of them. */
@@ -61,7 +62,7 @@ public record PatroniTags(
         this(nofailover, noloadbalance, nosync, clonefrom, replicatefrom, priority, others, Optional.empty());
     }
 
-    /** Those with a meaning of old. */
+    /** Without a priority or tags of the user's own. */
     public PatroniTags(
             boolean nofailover,
             boolean noloadbalance,
@@ -89,7 +90,7 @@ public record PatroniTags(
         return typed.isPresent() && typed.get().contains(tag);
     }
 
-    /** Those that are set, for people. */
+    /** Those that are set, for messages. */
     public List<String> words() {
         var words = new ArrayList<String>();
         if (nofailover) {

@@ -7,20 +7,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a cluster has around its PostgreSQL servers, run by the agents. A part that is absent is not run; so is everything in a
- * cluster that was declared before there was any of it.
+ * The settings of a cluster's sidecars, which the agents run. An absent one is not run, and older journals have none.
  *
  * @param services in the order in which they were declared; each with a port of its own
  * @param balancer HAProxy on every node, which opens the ports of the services
- * @param virtualAddress an address that goes with the leader
+ * @param virtualAddress the virtual IP, which follows the primary
  * @param metrics exporters on every node
  * @param backups pgBackRest, and the archive of WAL
  * @param pooler PgBouncer on every node, to which services may lead
  * @param logs where the logs of all nodes go
- * @param dns what the cluster is called in DNS, where that is not the usual
- * @param listen where its servers and poolers listen, where that is not the node's own address alone
- * @param extensions what its hosts have ready for databases, beyond what those are declared to have
- * @param names of other hosts that DNS is to know, where its inventory has any
+ * @param dns the cluster's DNS names, unless they are the default
+ * @param listen where its servers and poolers listen, unless that is only the node's own address
+ * @param extensions the extensions to install on its hosts, besides those of the declared databases
+ * @param names the inventory's DNS entries for other hosts, if any
  */
 @Withers
 public record Periphery(
@@ -37,7 +36,7 @@ public record Periphery(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<HostLine>> names)
         implements PeripheryBuilder.With {
 
-    /** PostgreSQL alone. */
+    /** No sidecar. */
     public static final Periphery NONE = new Periphery(List.of(), Optional.empty());
 
     public Periphery {
@@ -46,7 +45,7 @@ public record Periphery(
         names = names.map(List::copyOf);
     }
 
-    /** Services, and who opens their ports. */
+    /** With only services and HAProxy. */
     public Periphery(List<ServiceSpec> services, Optional<BalancerSpec> balancer) {
         this(
                 services,
@@ -67,7 +66,7 @@ public record Periphery(
         return withPooler(pooler.map(one -> one.withAccess(access)));
     }
 
-    /** Whether servers and poolers have to answer at the virtual address themselves, for there is no HAProxy that does. */
+    /** Whether servers and poolers have to listen on the virtual IP themselves, because there is no HAProxy. */
     public boolean answersThereItself() {
         return virtualAddress.isPresent() && balancer.isEmpty();
     }
@@ -79,12 +78,11 @@ public record Periphery(
                 .findFirst();
     }
 
-    /** The same with exporters like these. */
     public Periphery withMetrics(MetricsSpec wanted) {
         return withMetrics(Optional.of(wanted));
     }
 
-    /** Where each node tells of its logs, also while they are sent nowhere. */
+    /** The port for the metrics of log shipping, also while no logs are shipped. */
     public int logsPort() {
         return logs.map(LogsSpec::metricsPort)
                 .or(() -> metrics.flatMap(MetricsSpec::logsPort))
@@ -98,7 +96,7 @@ public record Periphery(
      */
     public String listenAddresses(NodeAddress own, List<NodeAddress> nodes) {
         if (answersThereItself() && listen.map(ListenSpec::hasVirtual).orElse(true)) {
-            // It comes and goes, so it cannot be listened to by name.
+            // The virtual IP moves between hosts, so it cannot be bound by its address.
             return "*";
         }
         return listen.map(declared -> declared.on(

@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 /**
  * PgBouncer on each node of a cluster.
  *
- * @param port where it leads to the PostgreSQL of its own node ({@code pgbouncer_port})
+ * @param port of the PgBouncer that connects to its own node's PostgreSQL ({@code pgbouncer_port})
  * @param mode where neither database nor role has one of its own ({@code pgbouncer_poolmode})
  * @param databases those that can be reached through it
  * @param users those that may use it
- * @param access from where, where that is declared ({@code pgb_hba_rules})
+ * @param access its access rules, if declared ({@code pgb_hba_rules})
  * @param encryption between clients and it, where that is declared ({@code pgbouncer_sslmode})
  */
 @Withers
@@ -36,12 +36,12 @@ public record PoolerSpec(
         users = List.copyOf(users);
     }
 
-    /** One that everybody may use from private networks, with a password. */
+    /** One that private networks may use with a password. */
     public PoolerSpec(int port, PoolMode mode, List<PooledDatabase> databases, List<PooledUser> users) {
         this(port, mode, databases, users, Optional.empty(), Optional.empty());
     }
 
-    /** The same with rules about who may come from where. */
+    /** The same with these access rules. */
     public PoolerSpec withAccess(AccessSpec declared) {
         return withAccess(Optional.of(declared).filter(some -> !some.equals(AccessSpec.NONE)));
     }
@@ -64,7 +64,10 @@ public record PoolerSpec(
                 .flatMap(declared -> declared.flatMap(Optional::stream));
     }
 
-    /** Where it leads to the leader, whoever that is: clients that stay there come through a change of leader. */
+    /**
+     * The port of the PgBouncer that connects to the current primary. Its clients stay connected through a change of
+     * primary.
+     */
     public int leaderPort() {
         return port + 1;
     }
@@ -79,10 +82,10 @@ public record PoolerSpec(
         /** None, although the cluster uses TLS. */
         @JsonProperty("disabled")
         DISABLED,
-        /** Those that want to. */
+        /** TLS is optional. */
         @JsonProperty("offered")
         OFFERED,
-        /** All that come over the network. */
+        /** TLS is required of all network clients. */
         @JsonProperty("required")
         REQUIRED
     }
@@ -94,8 +97,8 @@ public record PoolerSpec(
      * @param least of them that are kept open ({@code pool_size_min})
      * @param reserve more of them for when clients have waited for a while ({@code pool_reserve})
      * @param most connections to PostgreSQL, of all roles together ({@code pool_connlimit})
-     * @param asker as whom the pooler asks this database for the passwords of roles that are not declared; absent where these may not use
-     *     it ({@code pgbouncer_auth_query}, {@code pool_auth_user})
+     * @param asker the role with which PgBouncer looks up the passwords of undeclared roles; absent if those may not
+     *     use it ({@code pgbouncer_auth_query}, {@code pool_auth_user})
      */
     @Withers
     public record PooledDatabase(

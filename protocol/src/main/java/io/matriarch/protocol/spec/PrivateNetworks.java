@@ -2,7 +2,7 @@ package io.matriarch.protocol.spec;
 
 import java.util.List;
 
-/** Networks that nobody reaches from the internet: those of RFC 1918 and RFC 4193, and a host's own. */
+/** The networks that are not reachable from the internet: those of RFC 1918 and RFC 4193, and loopback. */
 public final class PrivateNetworks {
 
     public static final List<String> ALL =

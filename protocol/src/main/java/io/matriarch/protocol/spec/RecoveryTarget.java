@@ -36,10 +36,10 @@ public sealed interface RecoveryTarget {
             .toFormatter(Locale.ROOT);
 
     /**
-     * Reads what people write.
+     * Parses a target as a user writes it.
      *
      * @param kind {@code time}, {@code lsn}, {@code xid}, {@code name}, {@code immediate} or {@code latest}
-     * @param value which one; for the last two none
+     * @param value absent for the last two kinds
      * @throws IllegalArgumentException with the rule that is broken
      */
     static RecoveryTarget parse(String kind, Optional<String> value) {
@@ -111,7 +111,7 @@ public sealed interface RecoveryTarget {
         }
     }
 
-    /** What was there when somebody called {@code pg_create_restore_point} with this name. */
+    /** The restore point that {@code pg_create_restore_point} has created with this name. */
     record RestorePoint(String name) implements RecoveryTarget {
         public RestorePoint {
             Require.that(

@@ -8,10 +8,11 @@ import io.matriarch.protocol.internal.clock.OnClockCorrection;
 import java.util.Optional;
 
 /**
- * Data of another time, made from a backup.
+ * The target and the options of a point-in-time recovery.
  *
- * @param backup its label in the repository; when absent the last from which the history leads to the target
- * @param timeline by whose history to go; when absent, the one that was live at the target time, or else the current one
+ * @param backup its label in the repository; if absent, the last one from which the target can be reached
+ * @param timeline the recovery target timeline; if absent, the one that was live at the target time, or else the
+ *     current one
  * @param exclusive whether to stop just before the time, the position or the transaction
  * @param acceptsInvalid true if a database may be invalid at the target; absent otherwise
  */
@@ -47,12 +48,12 @@ public record Restoration(
                 target.sentence());
     }
 
-    /** The usual backup, by the newest history. */
+    /** With the default backup and timeline. */
     public static Restoration to(RecoveryTarget target) {
         return new Restoration(target, Optional.empty(), Optional.empty(), false);
     }
 
-    /** What it comes to, in a few words. */
+    /** Its description in messages. */
     public String sentence() {
         return (exclusive ? "just before " : "")
                 + target.sentence()

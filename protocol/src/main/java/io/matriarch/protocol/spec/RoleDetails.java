@@ -12,13 +12,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What few roles declare.
+ * The less common settings of a role.
  *
  * @param parameters PostgreSQL's settings for sessions of this role, by name; {@code DEFAULT} takes one back
- * @param expireInDays how long its password is good from the day on which that was declared, or a newer password
- * @param validUntil when its password ends; follows from the days as soon as somebody knows that day
- * @param revoked roles that it is no member of any more, where any are declared
- * @param grants what its memberships are good for, where anything is declared of that
+ * @param expireInDays for how long its password is valid, from the day on which this or a newer password was declared
+ * @param validUntil when its password expires; computed from the days when they are applied
+ * @param revoked the roles whose membership is revoked, if any
+ * @param grants the options of its memberships, if any
  */
 public record RoleDetails(
         SortedMap<String, String> parameters,
@@ -27,7 +27,7 @@ public record RoleDetails(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<RoleName>> revoked,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Grant>> grants) {
 
-    /** The end of a password that has none. */
+    /** The expiry of a password that never expires. */
     public static final Instant FOREVER = Instant.MAX.truncatedTo(ChronoUnit.SECONDS);
 
     public static final RoleDetails NONE =
@@ -40,16 +40,16 @@ public record RoleDetails(
     }
 
     /**
-     * What a membership is good for. What is absent is not declared.
+     * The options of a membership. An absent one is not declared.
      *
      * @param role of which it is a member
-     * @param admin whether it may make others members
-     * @param set whether it may become the role; PostgreSQL asks from 16 on
-     * @param inherit whether it may do what the role may without becoming it; PostgreSQL asks from 16 on
+     * @param admin the ADMIN option
+     * @param set the SET option; from PostgreSQL 16 on
+     * @param inherit the INHERIT option; from PostgreSQL 16 on
      */
     public record Grant(RoleName role, Optional<Boolean> admin, Optional<Boolean> set, Optional<Boolean> inherit) {
 
-        /** One of which nothing more is declared. */
+        /** A membership without options. */
         public static Grant of(RoleName role) {
             return new Grant(role, Optional.empty(), Optional.empty(), Optional.empty());
         }
@@ -63,7 +63,9 @@ public record RoleDetails(
                 .orElseGet(() -> Grant.of(role));
     }
 
-    /** The same, with the end that the same number of days had when it was declared first, unless that is over. */
+    /**
+     * The same with the expiry of {@code before}, if the number of days is unchanged and that expiry has not passed.
+     */
     RoleDetails asDated(RoleDetails before, Instant now) {
         return validUntil.isEmpty()
                         && expireInDays.isPresent()
@@ -73,7 +75,7 @@ public record RoleDetails(
                 : this;
     }
 
-    /** The same, declared at this moment unless it was before. */
+    /** The same with an expiry that counts from {@code now}, unless it has one. */
     RoleDetails datedAt(Instant now) {
         return validUntil.isPresent()
                 ? this

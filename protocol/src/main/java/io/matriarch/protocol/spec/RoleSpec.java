@@ -67,7 +67,7 @@ public record RoleSpec(
                 Optional.empty());
     }
 
-    /** What few declare. */
+    /** The details, or their defaults. */
     public RoleDetails more() {
         return details.orElse(RoleDetails.NONE);
     }

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A service that the inventory declares ({@code pg_services}, {@code pg_default_services}): a port on every node that leads to
- * those members that pass a check.
+ * A service that the inventory declares ({@code pg_services}, {@code pg_default_services}): a port on every node that
+ * leads to those members that pass a check.
  *
  * @param suffix a single word; the service is called {@code <cluster>-<suffix>}
  * @param address where the port is opened; every node's own address when absent
  * @param port where clients connect
  * @param destinationPort where on the members they end up: PostgreSQL, its pooler, or another port
  * @param check the agent's REST path that answers 200 on members that serve
- * @param selector a JMESPath expression over the members: who takes part
- * @param backup one for those of them that serve only when nobody else does
+ * @param selector a JMESPath expression that selects the members
+ * @param backup one that selects the members that serve only when no other does
  * @param maxConnections of each member
  * @param balance HAProxy's algorithm, such as roundrobin or leastconn
  * @param options HAProxy's server options in place of the derived ones
@@ -34,10 +34,10 @@ public record ServiceSpec(
         Optional<String> options,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> allow) {
 
-    /** Everybody. */
+    /** The selector for all members. */
     public static final String ALL = "[]";
 
-    /** Of each member, where nothing else is declared. */
+    /** The default for each member. */
     public static final int USUAL_CONNECTIONS = 5000;
 
     public ServiceSpec {

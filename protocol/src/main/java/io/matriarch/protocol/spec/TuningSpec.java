@@ -5,20 +5,21 @@ import io.matriarch.protocol.Require;
 import java.util.List;
 
 /**
- * For what kind of work a server is tuned. What that comes to depends on the machine that it runs on.
+ * The workload that a server is tuned for. The resulting parameters depend on its machine.
  *
  * @param kind {@code pg_conf}
- * @param bufferShare of the machine's memory that is PostgreSQL's own cache, from 0 to 1 ({@code pg_shared_buffer_ratio})
+ * @param bufferShare the fraction of the machine's memory for shared_buffers, from 0 to 1 ({@code
+ *     pg_shared_buffer_ratio})
  */
 public record TuningSpec(Kind kind, double bufferShare) {
 
-    /** What the distribution takes where nothing is declared. */
+    /** Pigsty's default. */
     public static final TuningSpec USUAL = new TuningSpec(Kind.OLTP, 0.25);
 
     /** Those of its parameters that PostgreSQL reads only when it starts. */
     public static final List<String> READ_AT_START = List.of("max_connections", "shared_buffers");
 
-    /** What clients do. */
+    /** The workloads. */
     public enum Kind {
         /** Many short transactions. */
         @JsonProperty("oltp")
@@ -26,10 +27,10 @@ public record TuningSpec(Kind kind, double bufferShare) {
         /** Few long queries. */
         @JsonProperty("olap")
         OLAP,
-        /** The same as the first, and nothing may be lost. */
+        /** Like OLTP, and no commit may be lost. */
         @JsonProperty("crit")
         CRIT,
-        /** Little, on a small machine. */
+        /** A light load on a small machine. */
         @JsonProperty("tiny")
         TINY
     }

@@ -6,17 +6,17 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A server outside of a cluster, of which the whole cluster is a standby ({@code pg_upstream} of the declared primary).
+ * The external server that a standby cluster follows ({@code pg_upstream} of the declared primary).
  *
- * @param address of the server, or of anybody who leads to it
- * @param delay by how much the whole cluster applies WAL later than it gets it ({@code pg_delay}); absent where it does so at once
+ * @param address of the server, or of a proxy for it
+ * @param delay the replay delay of the whole cluster ({@code pg_delay}); absent if it has none
  */
 public record UpstreamSpec(
         NodeAddress address,
         int port,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Duration> delay) {
 
-    /** One that is followed at once. */
+    /** Without a delay. */
     public UpstreamSpec(NodeAddress address, int port) {
         this(address, port, Optional.empty());
     }

@@ -5,10 +5,11 @@ import io.matriarch.protocol.id.NodeAddress;
 import java.util.Optional;
 
 /**
- * An address that is always on the node of whoever leads ({@code pg_vip_address}).
+ * A virtual IP that is always on the primary's node ({@code pg_vip_address}).
  *
  * @param prefixLength of its network, in bits
- * @param networkInterface where it is added ({@code pg_vip_interface}); the one that has the node's own address when absent
+ * @param networkInterface where it is added ({@code pg_vip_interface}); the one that has the node's own address when
+ *     absent
  */
 public record VirtualAddressSpec(NodeAddress address, int prefixLength, Optional<String> networkInterface) {
 

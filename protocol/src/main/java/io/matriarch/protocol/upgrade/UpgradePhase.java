@@ -33,7 +33,9 @@ public enum UpgradePhase {
     /** The outcome is final; members still have to delete what is left, or to rejoin. */
     CLOSING;
 
-    /** Whether the cluster is meant to accept no writes: then nothing but the upgrade decides who leads. */
+    /**
+     * Whether the cluster is meant to accept no writes. Only the upgrade then decides which instance is the primary.
+     */
     public boolean isOffline() {
         return switch (this) {
             case STOPPING, UPGRADING, LINKING, STARTING, ABORTING, ROLLING_BACK, RESTARTING -> true;
@@ -41,7 +43,7 @@ public enum UpgradePhase {
         };
     }
 
-    /** Whether the new version has the lead and the operator has not decided yet. */
+    /** Whether the primary runs the new version, and the operator has neither confirmed nor rolled back. */
     public boolean mayRollBack() {
         return this == ANALYZING || this == EXTENSIONS || this == BACKUP || this == UNCONFIRMED;
     }

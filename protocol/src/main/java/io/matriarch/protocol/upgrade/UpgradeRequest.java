@@ -29,7 +29,7 @@ public sealed interface UpgradeRequest {
             UpgradeConsent consent)
             implements UpgradeRequest {}
 
-    /** Give up the way back. */
+    /** Upgrade the fallback too, which rules out a rollback. */
     record Confirm() implements UpgradeRequest {}
 
     /** Promote the fallback; all writes since the upgrade are lost. */

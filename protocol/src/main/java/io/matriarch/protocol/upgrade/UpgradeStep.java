@@ -31,7 +31,7 @@ public enum UpgradeStep {
         this.word = word;
     }
 
-    /** For people. */
+    /** Its name in messages. */
     public String word() {
         return word;
     }

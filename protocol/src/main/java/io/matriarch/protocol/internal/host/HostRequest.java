@@ -24,7 +24,7 @@ public sealed interface HostRequest {
     /** Builds a member like this one at that address, then drains and removes this one. */
     record Replace(InstanceId successor, NodeAddress address) implements HostRequest {}
 
-    /** All that the cluster cannot know lets that phase end. */
+    /** The conditions that the cluster cannot check itself are met, so that phase may end. */
     record Advance(OperationId operation, HostWork.Phase phase) implements HostRequest {}
 
     record Wait(OperationId operation, HostWork.Phase phase, String why) implements HostRequest {}

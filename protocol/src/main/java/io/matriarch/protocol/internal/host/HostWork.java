@@ -63,7 +63,7 @@ public record HostWork(
         return new HostWork(order, phase, since, obstacle, failure.or(() -> Optional.of(why)));
     }
 
-    /** Whether nothing more happens without an operator. */
+    /** Whether it has ended, or waits for an operator. */
     public boolean rests() {
         return phase == Phase.ENDED
                 || (phase == Phase.DRAINED
@@ -77,7 +77,7 @@ public record HostWork(
                 && phase.isWithin(Phase.QUEUED, Phase.PATCHED);
     }
 
-    /** For people. */
+    /** Its description in messages. */
     public String words() {
         return "%s: %s%s%s"
                 .formatted(

@@ -9,7 +9,10 @@ import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.List;
 import java.util.Optional;
 
-/** What the host of a member allows it to do, by the journal alone (docs/adr/0056-hosts-are-state-of-their-clusters.md). */
+/**
+ * What the state of a member's host means for its promotion and its reads, by the journal alone
+ * (docs/adr/0056-hosts-are-state-of-their-clusters.md).
+ */
 public record Standing(ClusterState state, InstanceState member) {
 
     public static Standing of(ClusterState state, InstanceId id) {

@@ -30,7 +30,7 @@ public record SitePair(ClusterName peer, List<NodeAddress> hosts, int port, bool
     /** The name under which one site streams from the other, so that it is never taken for a member there. */
     public static final InstanceId LINK = new InstanceId(new ClusterName("matriarch-site"), 0);
 
-    /** Retains WAL for the other site. Nobody streams through it, so it holds back no vacuum. */
+    /** Retains WAL for the other site. No standby streams through it, so it holds back no vacuum. */
     public static final String SLOT = "matriarch_site";
 
     private static final List<NamedSetting<?>> IDENTITY =
@@ -104,7 +104,7 @@ public record SitePair(ClusterName peer, List<NodeAddress> hosts, int port, bool
         var named = named(settings);
         named.put(NamedSetting.SITE_RECORD.key(), record.text());
         named.remove(NamedSetting.UPSTREAM_SLOT.key());
-        // An interior that an upstream has left empty must equal that of the inventory.
+        // Database settings that become empty without the upstream must equal those of the inventory.
         return withUpstream(
                 settings.withNamed(named).withInterior(settings.inside()),
                 of(settings)
