@@ -5,11 +5,12 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * An agent's configuration file that this journal has not issued: proof that the journal is older than the cluster. Holds no secret.
+ * An agent's configuration file that this journal has not issued: proof that the journal is older than the cluster.
+ * Holds no secret.
  *
  * @param instance on whose host it was found
  * @param issuedAt by the orchestrator's clock; the file's modification time where the file does not say
- * @param differences what it has that the journal has not, for people
+ * @param differences descriptions of what it has that the journal lacks
  */
 public record NewerConfiguration(
         InstanceId instance,

@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Kept by a journal that was once found to be older than its cluster.
+ * The recovery of a journal that was found to be older than its cluster.
  *
  * @param pending true from {@link JournalOutdated} until {@link ClusterAdopted}
- * @param replacesUntil the hosts' configurations issued up to then may be replaced, although this journal has not issued them
+ * @param replacesUntil the hosts' configurations issued up to then may be replaced, although this journal has not
+ *     issued them
  */
 @OnClockCorrection(OnClockCorrection.Rule.STAYS)
 public record Adoption(

@@ -25,7 +25,7 @@ public sealed interface LeadershipChange {
 
     OperationId operation();
 
-    /** The epoch that the new leader takes. */
+    /** The epoch of the new primary. */
     Epoch epoch();
 
     /** The candidate; in a {@link Revocation}, the old primary. */
@@ -80,7 +80,7 @@ public sealed interface LeadershipChange {
     }
 
     /**
-     * A failed leader is being replaced.
+     * A failed primary is being replaced.
      *
      * @param from the old primary, if there was one
      * @param failedAt when {@code from} was last known to be healthy
@@ -202,6 +202,6 @@ public sealed interface LeadershipChange {
         }
     }
 
-    /** Where and when the old leader of a switchover stopped. */
+    /** Where and when the old primary of a switchover stopped. */
     record StoppedAt(Lsn endOfWal, Instant at) {}
 }

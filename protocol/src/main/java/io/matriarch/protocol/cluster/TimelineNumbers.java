@@ -8,8 +8,8 @@ import io.matriarch.protocol.id.Timeline;
 import java.util.Optional;
 
 /**
- * Gives each promotion a timeline number of its own (ADR 23). A change of leader reserves the number after all that may be in use, and
- * spends it however it ends: a candidate may have been promoted without reporting its timeline.
+ * Gives each promotion a timeline number of its own (ADR 23). A change of primary reserves the number after all that
+ * may be in use, and spends it however it ends: a candidate may have been promoted without reporting its timeline.
  */
 public final class TimelineNumbers {
 
@@ -58,7 +58,10 @@ public final class TimelineNumbers {
                 && !leadsOnAsPrimary(before, next);
     }
 
-    /** A suspected leader that no other candidate was tried for has not become a standby, so it needs no promotion to lead again. */
+    /**
+     * A suspected primary for which no other candidate was tried has not become a standby, so it needs no promotion to
+     * continue.
+     */
     private static boolean leadsOnAsPrimary(ClusterState before, ClusterState next) {
         return before.suspicion().isPresent()
                 && before.spentTimeline().isEmpty()

@@ -142,9 +142,10 @@ public sealed interface ClusterCommand {
     }
 
     /**
-     * Take a backup of the leader.
+     * Take a backup of the primary.
      *
-     * @param takeover if present, the cluster first takes its repositories over, and the backup is full; it says what they hold, for the journal
+     * @param takeover if present, the cluster first takes its repositories over, and the backup is full; it says what
+     *     they hold, for the journal
      */
     record Backup(
             BackupType type,

@@ -115,7 +115,7 @@ public sealed interface Refusal {
         }
     }
 
-    /** The candidate is the leader. */
+    /** The candidate is the primary already. */
     record AlreadyLeads(InstanceId instance) implements Refusal {}
 
     /** The command is for replicas. */
@@ -124,7 +124,7 @@ public sealed interface Refusal {
     /** The requested state holds already, as for a second pause. */
     record NothingToDo(String why) implements Refusal {}
 
-    /** It is not certain that the old leader cannot write. */
+    /** The old primary may still be able to write. */
     record Unfenced(InstanceId leader, String why) implements Refusal {}
 
     /** The specification contradicts what the cluster is: another address for an instance, a node in use. */

@@ -10,7 +10,7 @@ import io.matriarch.protocol.spec.Recovered;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The first leader accepts writes. */
+/** The first primary accepts writes. */
 public record BootstrapCompleted(
         OperationId operation,
         Epoch epoch,

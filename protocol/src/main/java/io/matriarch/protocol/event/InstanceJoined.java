@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * An instance streams, has caught up, and the leader confirms it.
+ * An instance streams and has caught up, as confirmed by the primary.
  *
  * @param quarantined the WAL that it last put into quarantine, if that was within a day
  * @param lastRebuiltIn the epoch of its last rewind or clone, 0 if it had none; absent where its agent does not say

@@ -10,7 +10,7 @@ import java.util.List;
  * A check, a drill or a branch has begun.
  *
  * @param instances where it runs; a check goes through several, one at a time
- * @param plan what it is going to do, for people
+ * @param plan a description of what it is going to do
  */
 public record JobStarted(OperationId operation, SideJob.Work work, List<InstanceId> instances, String plan, Instant at)
         implements ClusterEvent {

@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * @param epoch the cluster's epoch from now on
  * @param held all instances whose PostgreSQL is to be stopped from now on
  * @param orders all steps that are outstanding from now on
- * @param summary what happens now, for people
+ * @param summary a description of what happens next
  * @param endOfWal where the WAL of the old version ends, once the primary has stopped
  * @param failure why the upgrade is aborted, or what has gone wrong after it; where a primary is about to start, the
  *     commits that it lacks

@@ -6,6 +6,6 @@ import java.time.Instant;
 /**
  * A change of direction between two sites has begun, or has entered another phase.
  *
- * @param summary for people
+ * @param summary a description of the phase
  */
 public record SiteSwitchAdvanced(SiteSwitch step, String summary, Instant at) implements ClusterEvent {}

@@ -8,7 +8,7 @@ import io.matriarch.protocol.id.Timeline;
 import java.time.Instant;
 import java.util.List;
 
-/** The new leader accepts writes. */
+/** The new primary accepts writes. */
 public record SwitchoverCompleted(
         OperationId operation,
         Epoch epoch,

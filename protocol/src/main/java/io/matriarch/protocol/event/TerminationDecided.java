@@ -8,7 +8,7 @@ import java.util.List;
  * An operator has forbidden an operation to end transactions, or its drain is over and it stops the server.
  *
  * @param operation also a rollout or a scheduled operation
- * @param transactions those that are ended, for people
+ * @param transactions descriptions of those that are ended
  */
 public record TerminationDecided(OperationId operation, boolean allowed, List<String> transactions, Instant at)
         implements ClusterEvent {

@@ -45,7 +45,9 @@ public sealed interface Evidence {
         return this;
     }
 
-    /** The agent saw PostgreSQL end; {@code endOfWal} is the last valid record's end on its disk, when found. */
+    /**
+     * The agent has seen PostgreSQL exit; {@code endOfWal} is the end of the last valid record on its disk, if found.
+     */
     record PostgresStopped(InstanceId instance, Optional<Lsn> endOfWal, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
@@ -62,7 +64,7 @@ public sealed interface Evidence {
         }
     }
 
-    /** Nothing has been heard from the agent. No evidence that PostgreSQL is down. */
+    /** The agent is unreachable. That is no evidence that PostgreSQL is down. */
     record AgentUnreachable(InstanceId instance, Duration silence, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
@@ -78,7 +80,7 @@ public sealed interface Evidence {
         }
     }
 
-    /** etcd says who holds the leader key. */
+    /** The holder of the leader key, according to etcd. */
     record LeaderKeyHeld(String holder, long revision, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
@@ -103,7 +105,7 @@ public sealed interface Evidence {
         }
     }
 
-    /** A standby has lost its stream from the leader. */
+    /** A standby has lost its stream from the primary. */
     record StandbyCutOff(InstanceId standby, Lsn received, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {

@@ -2,7 +2,7 @@ package io.matriarch.protocol.evidence;
 
 import java.time.Duration;
 
-/** How long one phase of a change of leader took. */
+/** How long one phase of a change of primary took. */
 public record PhaseDuration(Phase phase, Duration duration) {
 
     /** The phases, in their order. */
@@ -16,9 +16,9 @@ public record PhaseDuration(Phase phase, Duration duration) {
         FENCE,
         /** In a switchover, from the order until the old primary, still serving, had written a checkpoint. */
         CHECKPOINT,
-        /** Switchover: from then until the old leader had stopped. */
+        /** In a switchover, from then until the old primary had stopped. */
         STOP,
-        /** From the decision until the new leader accepted writes. */
+        /** From the decision until the new primary accepted writes. */
         PROMOTE
     }
 }

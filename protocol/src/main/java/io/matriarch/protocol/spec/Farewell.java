@@ -25,4 +25,10 @@ public record Farewell(Kind kind, String name, Optional<Instant> since) {
     public boolean concerns(Farewell other) {
         return kind == other.kind && name.equals(other.name);
     }
+
+    /** {@code ClusterSettings} digests this text, and running agents compare the digest, so it must not change. */
+    @Override
+    public String toString() {
+        return "Farewell[kind=%s, name=%s, since=%s]".formatted(kind, name, since);
+    }
 }

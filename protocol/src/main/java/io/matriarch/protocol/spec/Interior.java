@@ -101,4 +101,11 @@ public record Interior(
                 .map(one -> one.since().isPresent() ? one : new Farewell(one.kind(), one.name(), Optional.of(now)))
                 .toList());
     }
+
+    /** {@code ClusterSettings} digests this text, and running agents compare the digest, so it must not change. */
+    @Override
+    public String toString() {
+        return "Interior[privileges=%s, farewells=%s, access=%s, origin=%s, upstream=%s, tuning=%s, replicator=%s]"
+                .formatted(privileges, farewells, access, origin, upstream, tuning, replicator);
+    }
 }

@@ -44,7 +44,10 @@ public record Origin(
         return new Origin(cluster, restoration, archive, Optional.of(run));
     }
 
-    /** Marks of the settings are computed from it, so it leaves {@code workers} out, and {@code archive} where that is absent. */
+    /**
+     * {@code ClusterSettings} digests this text, so it must not change. It leaves {@code workers} out, and {@code
+     * archive} where that is absent.
+     */
     @Override
     public String toString() {
         return "Origin[cluster=%s, restoration=%s%s]"

@@ -2,7 +2,7 @@ package io.matriarch.protocol.spec;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** For how long a pooler gives a client a connection to PostgreSQL. */
+/** For how long a client keeps its server connection. */
 public enum PoolMode {
     /** Until the client leaves. */
     @JsonProperty("session")

@@ -16,7 +16,8 @@ import java.util.Optional;
 /**
  * Up to where archived WAL is applied to a backup that is restored.
  *
- * @see <a href="https://www.postgresql.org/docs/15/runtime-config-wal.html#RUNTIME-CONFIG-WAL-RECOVERY-TARGET">recovery targets</a>
+ * @see <a href="https://www.postgresql.org/docs/15/runtime-config-wal.html#RUNTIME-CONFIG-WAL-RECOVERY-TARGET">recovery
+ *     targets</a>
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
 @JsonSubTypes({
@@ -90,10 +91,10 @@ public sealed interface RecoveryTarget {
         };
     }
 
-    /** All that was committed by then. */
+    /** Every commit up to that time. */
     record Moment(Instant at) implements RecoveryTarget {}
 
-    /** All that was written up to there. */
+    /** All WAL up to that position. */
     record Position(Lsn lsn) implements RecoveryTarget {}
 
     /**

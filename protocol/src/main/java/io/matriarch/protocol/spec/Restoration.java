@@ -65,7 +65,7 @@ public record Restoration(
         return new Restoration(target, backup, timeline, exclusive, source, Optional.of(accepts));
     }
 
-    /** Marks of the settings are computed from it, so it leaves {@code acceptsInvalid} out. */
+    /** {@code ClusterSettings} digests this text, so it must not change. It leaves {@code acceptsInvalid} out. */
     @Override
     public String toString() {
         return "Restoration[target=%s, backup=%s, timeline=%s, exclusive=%s, source=%s]"

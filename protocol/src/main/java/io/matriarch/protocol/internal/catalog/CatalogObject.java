@@ -68,7 +68,7 @@ public record CatalogObject(
         return named(kind, name, database);
     }
 
-    /** For people, such as {@code database shop (OID 16384)}. */
+    /** Its description in messages, such as {@code database shop (OID 16384)}. */
     public String describe() {
         return kind.name().toLowerCase(Locale.ROOT) + " " + name
                 + database.map(" in %s"::formatted).orElse("")

@@ -46,7 +46,7 @@ public record CatalogOrder(
             String part,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> statement) {
 
-        /** For people. */
+        /** Its description in messages. */
         public String describe() {
             return statement.orElse(part);
         }

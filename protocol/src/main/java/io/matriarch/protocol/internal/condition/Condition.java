@@ -10,10 +10,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Something that an agent reports about its host, besides the state of PostgreSQL. Decisions read the code and the values.
+ * Something that an agent reports about its host, besides the state of PostgreSQL. Decisions read the code and the
+ * values.
  *
  * @param code the word of a {@link Code}, or one of a later release
- * @param message for people
+ * @param message the text that operators see
  */
 public record Condition(String code, SortedMap<String, String> values, String message) {
 

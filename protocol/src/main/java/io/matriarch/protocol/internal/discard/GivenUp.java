@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The WAL of one system that decisions have given up. A member may discard that part of it which its primary lacks, and no other commit.
+ * The WAL of one system identifier that decisions have given up. A member may discard the part of it that its primary
+ * lacks, and no other commit.
  *
  * @param ranges oldest decision first
  */

@@ -8,13 +8,15 @@ import io.matriarch.protocol.id.Timeline;
 import java.util.Optional;
 
 /**
- * The last leader that an agent was told of. It stays on the host through a {@code remove} and the loss of the journal and of etcd, and an
- * adoption reads it.
+ * The last leader that an agent was told of. It stays on the host through a {@code remove} and the loss of the journal
+ * and of etcd, and an adoption reads it.
  *
  * @param writable false in a standby cluster
- * @param ownTimeline the last that this cluster wrote itself; it stays when the cluster becomes a standby cluster, until the data are replaced
- * @param unconfirmedFrom where its WAL ended when it took the leader key from an empty etcd to start as primary. It may have been replaced
- *     before that, so only a decision that relies on a later position can have known what it has written since
+ * @param ownTimeline the last that this cluster wrote itself; it stays when the cluster becomes a standby cluster,
+ *     until the data are replaced
+ * @param unconfirmedFrom where its WAL ended when it took the leader key from an empty etcd to start as primary. It may
+ *     have been replaced before that, so only a decision that relies on a later position can have known what it has
+ *     written since
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record LastLeader(

@@ -10,9 +10,11 @@ import java.util.SortedMap;
 /**
  * The clients of a server.
  *
- * @param transactions for people, the oldest first: those that a drain waits for, or without one those that have run for over a second
+ * @param transactions descriptions of open transactions, the oldest first: those that a drain waits for, or without one
+ *     those that have run for over a second
  * @param progress of the last {@link DrainOrder}
- * @param targets by the suffix of each service, the members to which this host's HAProxy sends new sessions; absent if that is unknown
+ * @param targets by the suffix of each service, the members to which this host's HAProxy sends new sessions; absent if
+ *     that is unknown
  * @param connected absent until the agent has asked its sidecars
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)

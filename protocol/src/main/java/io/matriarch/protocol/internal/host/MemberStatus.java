@@ -5,6 +5,6 @@ public enum MemberStatus {
     SORTS_DIFFERENTLY,
     /** Its host is being drained, returns from that, or cannot open a database. */
     WITHDRAWN,
-    /** Its host is drained, so the server runs only if it is told to lead. */
+    /** Its host is drained, so the server runs only if it is assigned to be the primary. */
     STOPPED
 }

@@ -33,12 +33,12 @@ public record Standing(ClusterState state, InstanceState member) {
                 .toList();
     }
 
-    /** How a standby's host differs from the leader's. */
+    /** How a standby's host differs from the primary's. */
     public List<String> differences() {
         return member.host().isEmpty() ? List.of() : software().unlike(ofLeader());
     }
 
-    /** The same for a standby; for the leader, how its host differs from what its data need. */
+    /** The same for a standby; for the primary, how its host differs from what its data need. */
     public Optional<String> finding() {
         return (state.isLedBy(member.id()) ? software().unlikeItsData() : differences())
                 .stream().reduce("%s; %s"::formatted);

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * A job as its agent sees it.
  *
- * @param phase a word for people, such as {@code restoring}
+ * @param phase its name in messages, such as {@code restoring}
  * @param percent of that phase, where it is counted
  * @param result of a check or drill that has ended and cleaned up; of a branch that accepts connections, or has failed
  */

@@ -26,7 +26,7 @@ public final class FrozenPrimary {
         return isShownBy(report.postgres()) && report.authority().isPositive();
     }
 
-    /** The failure of the reported server, for people. */
+    /** The failure of the reported server, as operators see it. */
     public static Optional<String> failure(AgentReport report) {
         return isEarly(report)
                 ? Optional.of("frozen before its write deadline")

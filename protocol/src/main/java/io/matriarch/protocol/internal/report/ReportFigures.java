@@ -14,7 +14,10 @@ import io.matriarch.protocol.internal.site.SiteReport;
 import java.time.Duration;
 import java.util.function.LongUnaryOperator;
 
-/** Passes the numbers of a report that change all the time through {@code replace}, in the order of {@link ReportDeltas#FORMAT}. */
+/**
+ * Passes the numbers of a report that change all the time through {@code replace}, in the order of {@link
+ * ReportDeltas#FORMAT}.
+ */
 record ReportFigures(LongUnaryOperator replace) {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;

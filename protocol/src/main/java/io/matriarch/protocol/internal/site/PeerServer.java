@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param record absent if its cluster does not name this one as its peer
  * @param poolerPort of the PgBouncer that leads to that server; the next port leads to the leader
- * @param mismatches what stands against a planned switch to it, for people
+ * @param mismatches the reasons against a planned switch to it
  * @param slots the names of its valid replication slots
  * @param position what it has flushed as a primary, or replayed as a standby
  * @param behind the age of the last commit that a standby has replayed

@@ -4,7 +4,10 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.internal.site.SitePair;
 import java.util.Optional;
 
-/** Why a primary may run without a write deadline (ADR 61). Its agent checks the reason again before it lets the watchdog rest. */
+/**
+ * Why a primary may run without a write deadline (ADR 61). Its agent checks the reason again before it suspends the
+ * watchdog.
+ */
 public enum DeadlineWaiver {
     /** No other member exists that could be promoted. */
     ONLY_MEMBER,
