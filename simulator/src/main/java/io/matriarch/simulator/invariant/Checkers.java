@@ -146,7 +146,7 @@ public final class Checkers implements History.Listener {
                 new NoFlapping(scene, verdicts),
                 stalls,
                 new NoFailoverWithoutAFault(scene, verdicts, bounds.rto()),
-                new NothingOverAndOver(verdicts),
+                new NothingOverAndOver(scene.forks(), verdicts),
                 new NoOperationStuck(scene, verdicts));
         all = disks == null
                 ? fromOutside.toArray(Checker[]::new)
@@ -169,15 +169,6 @@ public final class Checkers implements History.Listener {
     /** Those are in {@link #ofJournal} instead. */
     private static boolean readsTheJournal(Checker checker) {
         return checker instanceof OneWriterPerSequenceNumber || checker instanceof ReplayIsLiveState;
-    }
-
-    /** Without those that compare an event with the one before it, whoever decided that. */
-    private static Checker[] withoutSingleSequence(Checker[] checkers) {
-        return Stream.of(checkers)
-                .filter(checker -> !(checker instanceof EventsSayWhatIsSo
-                        || checker instanceof ChangesAreTimedRight
-                        || checker instanceof NothingOverAndOver))
-                .toArray(Checker[]::new);
     }
 
     /** A primary that only a client on its own host can write to is not available. */
@@ -330,12 +321,10 @@ public final class Checkers implements History.Listener {
             ofJournal.get(i).on(atNanos, happening);
         }
         if (!ofJournal.isEmpty()) {
-            var hadForked = scene.forks().hasForked();
+            var wasOpen = scene.forks().isOpen();
             scene.forks().on(happening);
-            if (scene.forks().hasForked() && !hadForked) {
+            if (scene.forks().isOpen() && !wasOpen) {
                 verdicts.excused(Invariant.PEOPLE_ARE_TOLD_WHAT_IS_SO, Exemption.TWO_ACCOUNTS.reason());
-                all = withoutSingleSequence(all);
-                ofReports = withoutSingleSequence(ofReports);
             }
         }
         inOrder.on(atNanos, happening);

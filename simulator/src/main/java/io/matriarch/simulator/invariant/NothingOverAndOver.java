@@ -1,5 +1,6 @@
 package io.matriarch.simulator.invariant;
 
+import io.matriarch.simulator.invariant.internal.scene.Forks;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer;
@@ -60,18 +61,22 @@ final class NothingOverAndOver implements Checker {
     /** A host that says at once that it cannot be done is asked again after a second. */
     private static final int MOST_FENCES = 12;
 
+    private final Forks forks;
     private final Verdicts verdicts;
     private final Map<String, ArrayDeque<Long>> recent = new HashMap<>();
     private final ArrayDeque<Long> ways = new ArrayDeque<>();
     private boolean restarted;
 
-    NothingOverAndOver(Verdicts verdicts) {
+    NothingOverAndOver(Forks forks, Verdicts verdicts) {
+        this.forks = forks;
         this.verdicts = verdicts;
     }
 
     @Override
     public void on(long atNanos, Happening happening) {
         if (happening instanceof EventPersisted persisted) {
+            // Both sides of a fork may order the same restart, and record the same refusal.
+            restarted &= !forks.isOpen();
             count(atNanos, persisted.event().getClass().getSimpleName() + " is journaled", MOST_EVENTS, WINDOW_NANOS);
             if (persisted.event() instanceof LeaderSuspected) {
                 restarted = false;
@@ -81,10 +86,10 @@ final class NothingOverAndOver implements Checker {
                             atNanos,
                             "%s is restarted in place a second time for the same failure".formatted(ordered.leader()));
                 }
-                restarted = true;
+                restarted = !forks.isOpen();
             } else if (isNewWay(persisted.event())) {
                 ways.addLast(atNanos);
-            } else if (persisted.event() instanceof FailoverRefused refused) {
+            } else if (persisted.event() instanceof FailoverRefused refused && !forks.isOpen()) {
                 count(atNanos, "a failover is refused with " + refused.code(), MOST_REFUSALS, WINDOW_NANOS);
             }
         } else if (happening instanceof LinkSought(var by, var instance)) {

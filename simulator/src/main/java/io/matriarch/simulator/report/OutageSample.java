@@ -53,7 +53,7 @@ final class OutageSample {
                 "around the median", byLength.subList(size * 2 / 5, Math.max(size * 3 / 5, size * 2 / 5 + 1))));
         slices.add(slice("longest 1 %", byLength.subList(size - Math.max(1, size / 100), size)));
         slices.add(slice("worst", byLength.subList(size - 1, size)));
-        return slices;
+        return List.copyOf(slices);
     }
 
     private Report.Slice slice(String name, List<Integer> which) {

@@ -1,5 +1,7 @@
 package io.matriarch.simulator.report;
 
+import io.matriarch.simulator.sla.Outages;
+import java.util.SortedMap;
 import io.matriarch.simulator.fault.FaultKind;
 import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
@@ -32,6 +34,7 @@ public final class Tally {
     private final Map<Invariant, Broken> broken = new EnumMap<>(Invariant.class);
     private final TreeMap<String, FaultTally> faults = new TreeMap<>();
     private final TreeMap<String, Excluded> excluded = new TreeMap<>();
+    private final TreeMap<String, Long> excludedTrials = new TreeMap<>();
     private final TreeMap<String, long[]> coverage = new TreeMap<>();
     private final TreeMap<String, long[]> excused = new TreeMap<>();
     private final WorstSeeds worst = new WorstSeeds();
@@ -71,6 +74,7 @@ public final class Tally {
         lost.add(result.losses(), inScope);
         result.coverage().forEach(this::coverage);
         exemptions.add(result);
+        countExclusions(result);
         result.disruptions().ifPresent(this::disruptions);
         for (var fault : WorstSeeds.faults(result)) {
             fault(fault).trial(!result.violations().isEmpty());
@@ -122,6 +126,16 @@ public final class Tally {
             worstRtoMs = Math.max(worstRtoMs, millis);
             fault(outage.cause()).outage(millis);
         }
+    }
+
+    /** The phases of operations share one count. An outage under an exemption is counted as that. */
+    private void countExclusions(TrialResult result) {
+        result.outages().stream()
+                .flatMap(outage -> outage.excluded().stream())
+                .filter(reason -> !reason.equals(Exemption.ORCHESTRATOR_RETURNED.reason()))
+                .map(reason -> reason.startsWith(Outages.ONE_HOST_LOST) ? Outages.ONE_HOST_LOST + "an operation" : reason)
+                .distinct()
+                .forEach(reason -> excludedTrials.merge(reason, 1L, Long::sum));
     }
 
     private void loss(Loss loss) {
@@ -178,6 +192,11 @@ public final class Tally {
     /** The exemptions that trials needed. */
     public synchronized Report.Exemptions exemptions() {
         return exemptions.rows();
+    }
+
+    /** For each reason, the number of trials with an outage that it excludes from {@code pg_rto}. */
+    public synchronized SortedMap<String, Long> excludedTrials() {
+        return new TreeMap<>(excludedTrials);
     }
 
     synchronized Optional<Report.NeedlessFailovers> needlessFailovers() {

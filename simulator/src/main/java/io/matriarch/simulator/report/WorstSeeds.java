@@ -15,8 +15,8 @@ final class WorstSeeds {
     private static final int KEPT = 10;
 
     private final TreeSet<Entry> entries = new TreeSet<>(Comparator.comparing(Entry::outcome)
-            .thenComparing(Entry::rtoMs)
-            .thenComparing(Entry::rpoBytes)
+            .thenComparingLong(Entry::rtoMs)
+            .thenComparingLong(Entry::rpoBytes)
             .thenComparing(Entry::seed, Comparator.reverseOrder())
             .reversed());
 

@@ -27,7 +27,7 @@ public final class CorpusRun {
         var tally = new Tally();
         var exitCode = run(tally);
         var needed = new ExemptionBudget();
-        needed.add("regressions", tally.exemptions());
+        needed.add("regressions", tally);
         var exceeded = laboratory
                 .budget()
                 .filter(_ -> setup.config().isEmpty())

@@ -1,7 +1,8 @@
 package io.matriarch.simulator.run;
 
+import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.protocol.Require;
-import io.matriarch.simulator.report.Report;
+import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.report.Words;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,7 +24,7 @@ public final class ExemptionBudget {
     static final String SOURCE = "simulator/src/main/resources/io/matriarch/simulator/run/" + FILE;
 
     private static final String HEADER = """
-            # The most trials in which each part of the gate may need each exemption; see docs/simulator.md.
+            # The most trials in which each part of the gate may need each exemption or exclusion; see docs/simulator.md.
             # part | invariant | reason | trials
             """;
 
@@ -63,9 +64,11 @@ public final class ExemptionBudget {
         return budget;
     }
 
-    /** Takes in what a part of the gate has needed. */
-    void add(String part, Report.Exemptions needed) {
-        needed.all().forEach(row -> trials.put(new Key(part, row.invariant(), row.reason()), row.trials()));
+    /** Records the exemptions and the exclusions from {@code pg_rto} that one part of the gate needed. */
+    void add(String part, Tally tally) {
+        tally.exemptions().all().forEach(row -> trials.put(new Key(part, row.invariant(), row.reason()), row.trials()));
+        var rto = Invariant.OUTAGE_WITHIN_RTO.number();
+        tally.excludedTrials().forEach((reason, count) -> trials.put(new Key(part, rto, "excluded: " + reason), count));
     }
 
     /** A line for each exemption of {@code measured} that is new, or is needed in more trials than this allows. */

@@ -82,14 +82,14 @@ public final class Gate {
             console.say("== %s, seeds %s".formatted(part.profile(), part.seeds()));
             var tally = new Tally();
             worst = worse(worst, new SeedRun(laboratory, own, console).run(part.seeds(), tally));
-            needed.add(part.profile(), tally.exemptions());
+            needed.add(part.profile(), tally);
             complete &= tally.trials() == part.seeds().count();
             console.say("");
         }
         console.say("== regressions");
         var regressions = new Tally();
         worst = worse(worst, new CorpusRun(laboratory, setup, console).run(regressions));
-        needed.add("regressions", regressions.exemptions());
+        needed.add("regressions", regressions);
         if (complete && setup.config().isEmpty() && laboratory.budget().isPresent()) {
             worst = worse(worst, compare(laboratory.budget().get(), needed).exitCode());
         }

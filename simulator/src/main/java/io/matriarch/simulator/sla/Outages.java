@@ -50,10 +50,6 @@ public final class Outages {
     /** Two clients write every fifth of a second each; a shorter pause is none. */
     public static final long LEAST_MILLIS = 300;
 
-    /** Why no bound applies to an outage that begins while a leader may still acknowledge alone, as it does right after it was made. */
-    public static final String NOBODY_ASKED =
-            "there was no synchronous standby yet, so none was eligible for promotion";
-
     /** Begins the reason of an outage that is held to the limit for operations; the operation and its phase follow. */
     public static final String ONE_HOST_LOST = "one host lost in ";
 
@@ -222,8 +218,9 @@ public final class Outages {
                 Duration.ofNanos(writable - fenced),
                 Duration.ofNanos(endNanos - writable),
                 scope.exclusion(from, endNanos)
-                        .or(() -> Optional.of(Scope.IN_OPERATION).filter(_ -> wasSuspended))
-                        .or(() -> askedNobody ? Optional.of(NOBODY_ASKED) : Optional.empty()));
+                        .or(() -> Optional.of(RtoExclusion.IN_OPERATION).filter(_ -> wasSuspended))
+                        .or(() -> askedNobody ? Optional.of(RtoExclusion.NO_SYNCHRONOUS_STANDBY) : Optional.empty())
+                        .map(RtoExclusion::reason));
     }
 
     private long last(Step step, String who, long untilNanos, long otherwise) {

@@ -15,8 +15,6 @@ import java.util.Optional;
  */
 final class Scope {
 
-    static final String IN_OPERATION = "an operation was in progress";
-
     /** To come right again after a fault: a rewind or a copy, back-off included. */
     private static final long RECOVERY_NANOS = Duration.ofSeconds(20).toNanos();
 
@@ -67,30 +65,30 @@ final class Scope {
     }
 
     /** Why the bound does not apply to an outage from {@code fromNanos} to {@code toNanos}. */
-    Optional<String> exclusion(long fromNanos, long toNanos) {
+    Optional<RtoExclusion> exclusion(long fromNanos, long toNanos) {
         var felt = felt(fromNanos, toNanos);
         return felt.stream()
                 .flatMap(trouble -> exclusion(trouble).stream())
                 .findFirst()
-                .or(() -> felt.size() > 1 ? Optional.of("several faults at once") : Optional.empty());
+                .or(() -> felt.size() > 1 ? Optional.of(RtoExclusion.SEVERAL_FAULTS) : Optional.empty());
     }
 
     /** Why a fault is out of scope even alone. */
-    private static Optional<String> exclusion(Trouble trouble) {
+    private static Optional<RtoExclusion> exclusion(Trouble trouble) {
         if (trouble.fault() instanceof Fault.OnNodes onNodes && onNodes.target() == Target.ALL) {
-            return Optional.of("all hosts were affected, so no replica could be promoted");
+            return Optional.of(RtoExclusion.ALL_HOSTS_AFFECTED);
         }
         return switch (trouble.fault()) {
             case Fault.EtcdFrozen _, Fault.EtcdQuorumLost _, Fault.EtcdAmbiguous _ ->
-                Optional.of("etcd was unavailable");
-            case Fault.CutFromClients _ -> Optional.of("only the clients' network path was cut");
-            case Fault.NetworkLossy _, Fault.NetworkSlow _ -> Optional.of("the whole network was degraded");
+                Optional.of(RtoExclusion.ETCD_UNAVAILABLE);
+            case Fault.CutFromClients _ -> Optional.of(RtoExclusion.CLIENTS_CUT_OFF);
+            case Fault.NetworkLossy _, Fault.NetworkSlow _ -> Optional.of(RtoExclusion.NETWORK_DEGRADED);
             case Fault.JournalDown _, Fault.JournalSlow _, Fault.JournalAmbiguous _ ->
-                Optional.of("the journal could not be written");
-            case Fault.LoginsBroken _ -> Optional.of("the old primary's host was reachable, but could not be fenced");
-            case Fault.Command _ -> Optional.of(IN_OPERATION);
-            case Fault.Pause _ -> Optional.of("the cluster was paused");
-            case Fault.ConnectionsExhausted _ -> Optional.of("clients and agents could not connect");
+                Optional.of(RtoExclusion.JOURNAL_UNAVAILABLE);
+            case Fault.LoginsBroken _ -> Optional.of(RtoExclusion.FENCING_FAILED);
+            case Fault.Command _ -> Optional.of(RtoExclusion.IN_OPERATION);
+            case Fault.Pause _ -> Optional.of(RtoExclusion.PAUSED);
+            case Fault.ConnectionsExhausted _ -> Optional.of(RtoExclusion.CONNECTIONS_EXHAUSTED);
             case Fault.NodeHalfCutOff _,
                     Fault.CutFromOrchestrators _,
                     Fault.CutFromPeers _,

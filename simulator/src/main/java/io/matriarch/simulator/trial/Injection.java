@@ -358,7 +358,7 @@ final class Injection {
         world.orchestrators.execute(
                 new ClusterCommand.Apply(spec(declared)),
                 answer -> accepted.set(answer instanceof CommandAnswer.Accepted));
-        var unused = world.time.after(ASKED_AGAIN, () -> {
+        world.time.after(ASKED_AGAIN, () -> {
             if (!accepted.get()) {
                 insistOnWhatIsDeclared();
             }
@@ -372,7 +372,7 @@ final class Injection {
                 command,
                 answer -> answered.set(!(answer instanceof CommandAnswer.Refused refused
                         && refused.refusal() instanceof Refusal.NotReady)));
-        var unused = world.time.after(ASKED_AGAIN, () -> {
+        world.time.after(ASKED_AGAIN, () -> {
             if (!answered.get()) {
                 insist(command);
             }

@@ -91,8 +91,10 @@ public final class Story {
     private long sequence;
     private int operations;
 
-    private Story(ClusterSettings settings) {
-        checkers = Checkers.all(Bounds.of(settings), new TheirDisks(), true, violations::add);
+    private Story(ClusterSettings settings, boolean agentsDecide) {
+        checkers = agentsDecide
+                ? Checkers.whereAgentsDecide(Bounds.of(settings), new TheirDisks(), violations::add)
+                : Checkers.all(Bounds.of(settings), new TheirDisks(), true, violations::add);
     }
 
     private final class TheirDisks implements Disks {
@@ -118,21 +120,25 @@ public final class Story {
 
     /** Nothing has happened. */
     public static Story begin() {
-        return new Story(ClusterSettings.defaults());
+        return new Story(ClusterSettings.defaults(), false);
     }
 
     /** The cluster is whole, at ten seconds. */
     public static Story ofAWholeCluster() {
-        return ofAWholeCluster(ClusterSettings.defaults());
+        return ofAWholeCluster(ClusterSettings.defaults(), false);
+    }
+
+    static Story whereAgentsDecide() {
+        return ofAWholeCluster(ClusterSettings.defaults(), true);
     }
 
     public static Story inQuorumMode() {
         return ofAWholeCluster(
-                ClusterSettings.defaults().withBounds(ClusterSettings.defaults().rto(), 0));
+                ClusterSettings.defaults().withBounds(ClusterSettings.defaults().rto(), 0), false);
     }
 
-    private static Story ofAWholeCluster(ClusterSettings settings) {
-        var story = new Story(settings).at(1);
+    private static Story ofAWholeCluster(ClusterSettings settings, boolean agentsDecide) {
+        var story = new Story(settings, agentsDecide).at(1);
         story.happens(new Happening.OrchestratorStarted(ORCHESTRATOR));
         story.happens(new Happening.JournalRead(ORCHESTRATOR));
         story.persists(new ClusterRegistered(CLUSTER, settings, story.now()));
@@ -164,6 +170,11 @@ public final class Story {
 
     public Instant now() {
         return VirtualTime.START.plusNanos(nowNanos);
+    }
+
+    /** The sequence number of the last event in the journal. */
+    long sequence() {
+        return sequence;
     }
 
     public OperationId operation() {

@@ -92,7 +92,7 @@ class OutagesTest {
                 .acknowledged(2_000, A);
         assertThat(outages.all())
                 .extracting(Outage::excluded)
-                .containsExactly(Optional.of(Outages.NOBODY_ASKED), Optional.empty());
+                .containsExactly(Optional.of(RtoExclusion.NO_SYNCHRONOUS_STANDBY.reason()), Optional.empty());
     }
 
     @Test
@@ -113,6 +113,11 @@ class OutagesTest {
 
     @Test
     void splitsASwitchoverThatBeganWhileWritesGotThrough() {
+        switchOver();
+        assertThat(outages.all()).singleElement().satisfies(outage -> assertParts(outage, 0, 200, 50, 100));
+    }
+
+    private void switchOver() {
         at(0, new Happening.Built())
                 .persisted(50, new SwitchoverStarted(OPERATION, new Epoch(2), A, B, List.of(), AT))
                 .acknowledged(100, A)
@@ -121,12 +126,11 @@ class OutagesTest {
                 .writable(350, B)
                 .persisted(360, new SwitchoverCompleted(OPERATION, new Epoch(2), B, new Timeline(2), List.of(), AT))
                 .acknowledged(450, B);
-        assertThat(outages.all()).singleElement().satisfies(outage -> assertParts(outage, 0, 200, 50, 100));
     }
 
     @Test
     void forgetsASwitchoverThatIsOver() {
-        splitsASwitchoverThatBeganWhileWritesGotThrough();
+        switchOver();
         acknowledged(500, B)
                 .ceased(550, B)
                 .persisted(700, new LeaderRestartOrdered(OPERATION, new Epoch(2), B, List.of(), List.of(), "", AT))
@@ -252,7 +256,7 @@ class OutagesTest {
 
         assertThat(outages.all())
                 .extracting(Outage::excluded)
-                .containsExactly(Optional.empty(), Optional.of(Scope.IN_OPERATION), Optional.empty());
+                .containsExactly(Optional.empty(), Optional.of(RtoExclusion.IN_OPERATION.reason()), Optional.empty());
     }
 
     @Test
@@ -266,7 +270,7 @@ class OutagesTest {
 
         assertThat(outages.all())
                 .extracting(Outage::excluded)
-                .containsExactly(Optional.of(Scope.IN_OPERATION), Optional.empty());
+                .containsExactly(Optional.of(RtoExclusion.IN_OPERATION.reason()), Optional.empty());
     }
 
     private static MajorUpgradeAdvanced upgrade(UpgradePhase phase) {

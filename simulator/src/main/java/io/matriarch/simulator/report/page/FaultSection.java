@@ -19,8 +19,8 @@ final class FaultSection {
         page.open("section").leaf("h2", "By fault");
         var loud = rows.stream()
                 .filter(row -> row.outages() + row.violations() + row.rpoMax() > 0)
-                .sorted(Comparator.comparing(FaultRow::violations)
-                        .thenComparing(FaultRow::rtoMax)
+                .sorted(Comparator.comparingLong(FaultRow::violations)
+                        .thenComparingLong(FaultRow::rtoMax)
                         .reversed())
                 .toList();
         if (!loud.isEmpty()) {

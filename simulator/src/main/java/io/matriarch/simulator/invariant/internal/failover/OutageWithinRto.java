@@ -1,5 +1,6 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
+import io.matriarch.simulator.sla.RtoExclusion;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.Bounds;
@@ -60,7 +61,7 @@ public final class OutageWithinRto implements Checker {
                 verdicts.excused(Invariant.OUTAGE_WITHIN_RTO, Exemption.ORCHESTRATOR_RETURNED.reason());
             } else if (exceedsRto(outage)) {
                 violated(outage, "pg_rto is " + bounds.rto().toMillis());
-            } else if (outage.excluded().filter(Outages.NOBODY_ASKED::equals).isEmpty()
+            } else if (outage.excluded().filter(RtoExclusion.NO_SYNCHRONOUS_STANDBY.reason()::equals).isEmpty()
                     && most.filter(usually -> outage.total().compareTo(usually) > 0)
                             .isPresent()) {
                 violated(

@@ -157,7 +157,7 @@ public final class ShortBreaksAreNoLoss implements Checker {
         var decided = decisions.lastNanos();
         var leader = state.leader();
         // After a fork, the journal's leader is not the one that this decider went by.
-        if (leader.isEmpty() || scene.forks().hasForked()) {
+        if (leader.isEmpty() || scene.forks().isOpen()) {
             return;
         }
         if (decided - Decisions.nanos(leader.get().since()) < MOMENT_NANOS) {

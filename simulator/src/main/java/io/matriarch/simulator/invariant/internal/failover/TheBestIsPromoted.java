@@ -152,7 +152,7 @@ public final class TheBestIsPromoted implements Checker {
                     new Choice(to, candidates, SWITCHOVER_MAY_LACK, true, true, Optional.empty(), 0));
         }
         // After a fork the agents do not know of the members that have joined in the journal.
-        var knowsJournal = !scene.forks().hasForked() || !scene.forks().isByAgent();
+        var knowsJournal = !scene.forks().isOpen() || !scene.forks().isByAgent();
         if (event instanceof LeaderRestartOrdered restart && knowsJournal && !decisions.isUntimely(atNanos)) {
             judge(atNanos, writer, leader.get(), restart);
         }

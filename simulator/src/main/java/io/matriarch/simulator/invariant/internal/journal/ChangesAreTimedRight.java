@@ -59,6 +59,9 @@ public final class ChangesAreTimedRight implements Checker {
     /** When the parts of the change began so far. */
     private final List<Instant> begun = new ArrayList<>();
 
+    /** Whether the remembered suspicion and change may come from the other side of a fork. */
+    private boolean mayBeMixed;
+
     public ChangesAreTimedRight(Scene scene, Verdicts verdicts) {
         this.scene = scene;
         this.verdicts = verdicts;
@@ -67,8 +70,18 @@ public final class ChangesAreTimedRight implements Checker {
     @Override
     public void on(long atNanos, Happening happening) {
         if (happening instanceof EventPersisted persisted) {
+            mayBeMixed |= scene.forks().isOpen();
             on(atNanos, persisted.writer(), persisted.event());
+            if (!scene.forks().isOpen() && startsAfresh(persisted.event())) {
+                mayBeMixed = false;
+            }
         }
+    }
+
+    private static boolean startsAfresh(ClusterEvent event) {
+        return event instanceof LeaderSuspected
+                || event instanceof FailoverCompleted
+                || event instanceof SwitchoverCompleted;
     }
 
     private void on(long atNanos, String writer, ClusterEvent event) {
@@ -108,7 +121,7 @@ public final class ChangesAreTimedRight implements Checker {
         var known = change.filter(operation::equals).isPresent()
                 ? List.copyOf(begun.subList(0, 2))
                 : suspicion.map(s -> List.of(s.lastWellAt(), s.at())).orElse(List.of(now, now));
-        if (!named.equals(known)) {
+        if (!mayBeMixed && !named.equals(known)) {
             violated(
                     atNanos,
                     "the leader was last healthy and then suspected at %s, but the failover records %s"
@@ -121,7 +134,7 @@ public final class ChangesAreTimedRight implements Checker {
     private void completed(
             long atNanos, OperationId operation, List<Phase> names, List<PhaseDuration> told, Instant now) {
         suspicion = Optional.empty();
-        if (change.filter(operation::equals).isEmpty() || begun.size() != names.size()) {
+        if (mayBeMixed || change.filter(operation::equals).isEmpty() || begun.size() != names.size()) {
             return;
         }
         begun.add(now);
@@ -158,6 +171,7 @@ public final class ChangesAreTimedRight implements Checker {
     private void judge(long atNanos, List<Evidence> evidence) {
         for (var given : evidence) {
             if (given.fact() instanceof Evidence.PostgresStopped(var instance, var _, var seenAt)
+                    && !mayBeMixed
                     && suspicion.filter(s -> seenAt.isBefore(s.lastWellAt())).isPresent()
                     && !isDisturbed(atNanos)) {
                 violated(

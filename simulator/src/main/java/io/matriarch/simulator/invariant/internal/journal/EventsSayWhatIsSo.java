@@ -96,11 +96,13 @@ public final class EventsSayWhatIsSo implements Checker {
                 return misquoted;
             }
         }
+        // In a fork, the last recorded members and synchronous standbys may be those of the other side.
+        var knowsState = !scene.forks().isOpen();
         return switch (event) {
             case LeaderSuspected e -> ofSuspicion(e);
-            case FailoverRefused e -> ofRefusal(e);
+            case FailoverRefused e when knowsState -> ofRefusal(e);
             case FailoverAbandoned e -> ofFailure(atNanos, writer, e);
-            case StandbySetChosen e when !scene.isOffline() -> ofStandbys(e);
+            case StandbySetChosen e when knowsState && !scene.isOffline() -> ofStandbys(e);
             case BootstrapCompleted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());
             case LeaderPromoted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());
             case FailoverCompleted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());

@@ -382,9 +382,10 @@ public final class ReplayIsLiveState implements Checker {
         var replayed = ClusterState.unknown(name);
         var read = new Chronicle();
         var complaint = Optional.<String>empty();
-        for (var event : events) {
+        for (var i = 0; i < events.size(); i++) {
+            var event = events.get(i);
             replayed = replayed.evolve(event);
-            if (complaint.isEmpty() && !forks.hasForked()) {
+            if (complaint.isEmpty() && i < forks.eventsBeforeMerge()) {
                 read.on(event);
                 complaint = read.complaint(replayed).map(what -> "after %s %s".formatted(event, what));
             }

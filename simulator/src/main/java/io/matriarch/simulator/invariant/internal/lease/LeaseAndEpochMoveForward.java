@@ -75,7 +75,7 @@ public final class LeaseAndEpochMoveForward implements Checker {
         }
         // After a fork only one of two decisions for an epoch is stored in etcd: DecisionsReachTheJournal checks that.
         scene.journal()
-                .filter(_ -> !scene.forks().hasForked())
+                .filter(_ -> !scene.forks().isOpen())
                 .filter(state -> !state.epoch().isBefore(epoch))
                 .filter(state -> state.change()
                         .filter(change -> change instanceof LeadershipChange.Revocation

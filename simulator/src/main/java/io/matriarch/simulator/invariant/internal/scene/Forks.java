@@ -13,8 +13,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices when journal and decision log have both gone on from the same stored state: an orchestrator without etcd records what it sees while
- * agents decide. From then on the events of the two are no single sequence, although only one of them was acted on.
+ * Detects a fork: the journal and the agents' decision log both continue the same stored state, because an orchestrator
+ * without etcd records events while agents decide. Only one side is acted on. The fork is open until the journal has
+ * imported the agents' events and its state is stored in etcd; after that, all deciders start from one state again.
  */
 public final class Forks {
 
@@ -22,11 +23,14 @@ public final class Forks {
     private final Map<InstanceId, Long> joins = new HashMap<>();
 
     private long lastStored;
+    private long lastImported;
     private long journal;
     private long agreed;
     private int unimported;
     private int copies;
     private boolean forked;
+    private boolean open;
+    private long eventsBeforeMerge = Long.MAX_VALUE;
     private boolean byAgent;
     private @Nullable ClusterState recorded;
 
@@ -36,6 +40,7 @@ public final class Forks {
             case Happening.StateStored stored -> {
                 agreed = stored.sequence();
                 lastStored = stored.sequence();
+                open &= unimported != 0 || lastStored < lastImported;
             }
             case Happening.AgentDecided(var _, var entry) -> {
                 byAgent = true;
@@ -45,7 +50,7 @@ public final class Forks {
                     }
                 }
                 unimported += entry.events().size();
-                forked |= unimported > 0 && journal > agreed;
+                open |= unimported > 0 && journal > agreed;
             }
             case Happening.EventPersisted persisted -> {
                 byAgent = false;
@@ -58,6 +63,7 @@ public final class Forks {
             }
             default -> {}
         }
+        forked |= open;
     }
 
     private void onPersisted(ClusterEvent event) {
@@ -74,12 +80,16 @@ public final class Forks {
         if (copies > 0) {
             copies--;
             unimported--;
+            lastImported = journal;
             agreed++;
         } else if (event instanceof AgentDecisionsImported imported) {
             copies = imported.events();
+            if (open && copies > 0) {
+                eventsBeforeMerge = Math.min(eventsBeforeMerge, journal - 1);
+            }
             agreed++;
         } else {
-            forked |= unimported > 0;
+            open |= unimported > 0;
         }
     }
 
@@ -93,6 +103,17 @@ public final class Forks {
         return byAgent && joins.getOrDefault(member, 0L) > lastStored;
     }
 
+    /** Whether two consecutive events may have been decided on different states. */
+    public boolean isOpen() {
+        return open;
+    }
+
+    /** How many events at the start of the journal precede the first import of a fork's other side. */
+    public long eventsBeforeMerge() {
+        return eventsBeforeMerge;
+    }
+
+    /** Whether a fork is open or has been. */
     public boolean hasForked() {
         return forked;
     }
